@@ -2,6 +2,8 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.log.CommitLog;
 import io.cusinart.log.CommitLogs;
 import io.cusinart.log.LogProcessor;
+import io.cusinart.log.LogProducer;
+import java.time.Duration;
 
 /**
  * Turns a log of orders into a log of invoices, on the cluster of {@code cusinart up --nodes 3
@@ -19,13 +21,17 @@ public class Billing {
     try (var node = Cusinart.connect();
         var logs = CommitLogs.open(node.services())) {
       CommitLog orders = logs.create("orders");
-      orders.append("ada", "3 x 250");
-      orders.append("bob", "many x 100");
-      orders.append("eve", "2 x 40");
+      // The producer outlasts a restart of all nodes. Its close throws if an append has failed.
+      try (LogProducer producer = orders.producer(Duration.ofMinutes(5))) {
+        producer.append("ada", "3 x 250");
+        producer.append("bob", "many x 100");
+        producer.append("eve", "2 x 40");
+      }
 
       LogProcessor billing =
           orders
               .group("billing")
+              .inKeyOrder()
               .resultsTo(logs.create("invoices"))
               .failuresTo(logs.create("failed"))
               .process(node.engine(), (record, task) -> invoice(record.text()));

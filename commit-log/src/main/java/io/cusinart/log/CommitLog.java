@@ -1,18 +1,21 @@
 package io.cusinart.log;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.client.LogCursor;
+import io.cusinart.log.internal.machine.LogFailure;
+import io.cusinart.log.internal.proto.StateProto.Operation;
 import io.cusinart.log.internal.proto.StateProto.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An append completes when a majority of the replicas has it on disk. Appends of one thread keep
  * their order, unless one fails. They are sent in batches, so a caller need not wait for each; it
- * is blocked while 8 MiB are in flight.
+ * is blocked while 8 MiB are in flight. An append fails, and is logged, if the log is unavailable
+ * for 10 s; a {@link #producer} waits longer.
  */
 public final class CommitLog {
 
@@ -49,9 +53,9 @@ public final class CommitLog {
     return append(List.of(CommitLogRecord.of(key, value)));
   }
 
-  /** Appends a record whose key and value are these texts in UTF-8, and returns its offset. */
-  public CompletionStage<Long> append(String key, String value) {
-    return append(key.getBytes(UTF_8), value.getBytes(UTF_8));
+  /** Appends a record of these texts in UTF-8, and returns its offset. The key may be null. */
+  public CompletionStage<Long> append(@Nullable String key, String value) {
+    return append(List.of(RecordConversion.fromText(key, value)));
   }
 
   /** Appends up to 4 MiB of records, all or none, and returns the offset of the first. */
@@ -69,11 +73,45 @@ public final class CommitLog {
    */
   public CompletionStage<Long> append(
       String producer, long sequence, List<CommitLogRecord> records) {
-    return logs.call(_ -> {
-      var request = new AppendRequest();
-      records.forEach(each -> request.add(RecordConversion.toMessage(each)));
-      return logs.append(request.build(name, producer, sequence)).thenApply(Result::getOffset);
-    });
+    try {
+      Operation request = requestOf(producer, sequence, records);
+      return send(request, AppendWindow.TIMEOUT, logs.client()::execute);
+    } catch (LogFailure refused) {
+      return refuse(refused);
+    }
+  }
+
+  /**
+   * Creates a producer, whose appends outlast an outage such as a restart of all nodes.
+   *
+   * @param retryFor how long an append is retried while the log is unavailable. The last attempt
+   *     may end later
+   */
+  public LogProducer producer(Duration retryFor) {
+    if (retryFor.isNegative()) {
+      throw new IllegalArgumentException("retryFor must not be negative but is " + retryFor);
+    }
+    return new LogProducer(this, retryFor.compareTo(MAX_WAIT) < 0 ? retryFor : MAX_WAIT);
+  }
+
+  Operation requestOf(String producer, long sequence, List<CommitLogRecord> records) {
+    var request = new AppendRequest();
+    records.forEach(each -> request.add(RecordConversion.toMessage(each)));
+    return request.build(name, producer, sequence);
+  }
+
+  /** Sends an append through the node's window, or throws a {@link LogFailure}. */
+  CompletionStage<Long> send(
+      Operation append, Duration maxBlock, Function<Operation, CompletionStage<Result>> sender) {
+    logs.requireOpen();
+    return CommitLogs.toApi(
+        logs.window().send(append, maxBlock, sender).thenApply(Result::getOffset));
+  }
+
+  /** Logs an append that was not sent, and returns its stage. */
+  CompletionStage<Long> refuse(LogFailure refused) {
+    logs.window().onFailed(name, refused);
+    return CompletableFuture.failedStage(refused.toRuntimeFailure());
   }
 
   /**
@@ -130,7 +168,8 @@ public final class CommitLog {
 
   /** Returns a consumer group of this log. A new one begins at the oldest record. */
   public ConsumerGroup group(String group) {
-    return new ConsumerGroup(this, group, Optional.empty(), Optional.empty(), Options.DEFAULT);
+    return new ConsumerGroup(
+        this, group, Optional.empty(), Optional.empty(), Options.DEFAULT, false);
   }
 
   CommitLogs logs() {

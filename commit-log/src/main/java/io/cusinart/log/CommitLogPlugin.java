@@ -69,7 +69,7 @@ public final class CommitLogPlugin implements NodePlugin, AutoCloseable {
   @Override
   public void provideOnClient(KernelServices client) {
     // The first open provides the instance that lasts as long as the node.
-    CommitLogs.open(client).close();
+    var _ = CommitLogs.ofClient(client);
   }
 
   /** Ends all streams and stops the replicas of this node. Blocks for a few seconds at most. */

@@ -11,7 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of a {@link CommitLog}. Its arrays are not copied, and must not be modified.
+ * A record of a {@link CommitLog}. It does not copy its arrays, but an append does, so they may be
+ * reused when that call has returned.
  *
  * @param offset its position in the log; ignored by an append
  * @param key null if it has none

@@ -9,21 +9,18 @@ import io.cusinart.log.internal.client.LogConnection;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.cusinart.log.internal.proto.StateProto.Configure;
-import io.cusinart.log.internal.proto.StateProto.Operation;
-import io.cusinart.log.internal.proto.StateProto.Result;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
  * The commit logs of a cluster, whose workers run the service {@code log}. Tasks get them from
- * {@code task.service(CommitLogs.class)}. Thread-safe.
+ * {@code task.service(CommitLogs.class)}, and programs from {@code
+ * services().service(CommitLogs.class)} or {@link #open}. Thread-safe.
  *
  * <p>A call fails with {@link RuntimeFailure.Unavailable} if it was certainly not carried out, with
  * {@link RuntimeFailure.Indeterminate} if it may have been, and with {@link RuntimeFailure.Invalid}
@@ -32,21 +29,15 @@ import java.util.function.Function;
  */
 public final class CommitLogs implements AutoCloseable {
 
-  /** Size of the appends in flight, above which further ones wait. */
-  private static final int WINDOW_BYTES = 8 << 20;
-
-  private static final int MIN_APPEND_BYTES = 256;
-  private static final long WINDOW_TIMEOUT_SECONDS = 30;
-
   private final LogConnection connection;
-  private final Semaphore window;
+  private final AppendWindow window;
   private final boolean ofNode;
   private final Set<LogProcessor> processors = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Registration leaving;
 
   private CommitLogs(
-      KernelServices node, LogConnection connection, Semaphore window, boolean ofNode) {
+      KernelServices node, LogConnection connection, AppendWindow window, boolean ofNode) {
     this.connection = connection;
     this.window = window;
     this.ofNode = ofNode;
@@ -55,7 +46,9 @@ public final class CommitLogs implements AutoCloseable {
 
   /** Creates the instance that the tasks of a node share, and that they cannot close. */
   static CommitLogs ofNode(KernelServices node, LogConnection connection) {
-    return new CommitLogs(node, connection, new Semaphore(WINDOW_BYTES, true), true);
+    var window = new AppendWindow();
+    var _ = node.beforeLeaving(window::close);
+    return new CommitLogs(node, connection, window, true);
   }
 
   /**
@@ -70,7 +63,7 @@ public final class CommitLogs implements AutoCloseable {
   }
 
   /** Connects a client node once, for as long as it runs. */
-  private static CommitLogs ofClient(KernelServices node) {
+  static CommitLogs ofClient(KernelServices node) {
     synchronized (CommitLogs.class) {
       return node.findService(CommitLogs.class)
           .orElseGet(() -> {
@@ -125,39 +118,36 @@ public final class CommitLogs implements AutoCloseable {
     return connection.client();
   }
 
-  /** Makes a call with the failures and the threads that this API promises. */
+  AppendWindow window() {
+    return window;
+  }
+
+  void requireOpen() {
+    if (closed.get()) {
+      throw Code.FAILED_PRECONDITION.failure("the commit logs are closed; open them again");
+    }
+  }
+
+  /** Makes a call, whose stage also reports a refusal. */
   <T> CompletionStage<T> call(Function<LogClient, CompletionStage<T>> call) {
     try {
-      if (closed.get()) {
-        throw new RuntimeFailure.Invalid("the commit logs are closed; open them again");
-      }
-      return call.apply(client())
-          .handleAsync(
-              (value, failed) -> {
-                if (failed != null) {
-                  throw LogFailure.of(failed).toRuntimeFailure();
-                }
-                return value;
-              },
-              Thread::startVirtualThread);
+      requireOpen();
+      return toApi(call.apply(client()));
     } catch (LogFailure | RuntimeFailure refused) {
       return CompletableFuture.failedStage(LogFailure.of(refused).toRuntimeFailure());
     }
   }
 
-  /** Sends an append as soon as the window has room for it. Blocks until then. */
-  CompletionStage<Result> append(Operation append) {
-    int bytes = Math.max(MIN_APPEND_BYTES, append.getSerializedSize());
-    try {
-      if (!window.tryAcquire(bytes, WINDOW_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        throw Code.UNAVAILABLE.failure(
-            "earlier appends have not ended within %d s", WINDOW_TIMEOUT_SECONDS);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw Code.UNAVAILABLE.failure("the thread was interrupted before the append was sent");
-    }
-    return client().execute(append).whenComplete((_, _) -> window.release(bytes));
+  /** Returns a stage with the failures and the threads that this API promises. */
+  static <T> CompletionStage<T> toApi(CompletionStage<T> stage) {
+    return stage.handleAsync(
+        (value, failed) -> {
+          if (failed != null) {
+            throw LogFailure.of(failed).toRuntimeFailure();
+          }
+          return value;
+        },
+        Thread::startVirtualThread);
   }
 
   /** Keeps a processor until it stops, so that {@link #close} can stop it. */
@@ -174,8 +164,8 @@ public final class CommitLogs implements AutoCloseable {
   }
 
   /**
-   * Stops the processors, and waits for the appends that are in flight on this node. Does nothing
-   * to the instance that tasks share.
+   * Stops the processors, waits up to 30 s for the appends that are in flight on this node, and
+   * logs how many have failed. Does nothing to the instance that tasks share.
    */
   @Override
   public void close() {
@@ -184,12 +174,6 @@ public final class CommitLogs implements AutoCloseable {
     }
     leaving.close();
     stopProcessors();
-    try {
-      if (window.tryAcquire(WINDOW_BYTES, WINDOW_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        window.release(WINDOW_BYTES);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    window.drain(AppendWindow.TIMEOUT);
   }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.Options;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.log.internal.proto.StateProto.GroupChange;
 import io.cusinart.log.internal.proto.StateProto.GroupStatus;
 import java.util.Optional;
@@ -29,19 +30,22 @@ public final class ConsumerGroup {
   final String name;
   final Optional<CommitLog> results;
   final Optional<CommitLog> failures;
-  final Options options;
+  final boolean keyOrder;
+  private final Options options;
 
   ConsumerGroup(
       CommitLog log,
       String name,
       Optional<CommitLog> results,
       Optional<CommitLog> failures,
-      Options options) {
+      Options options,
+      boolean keyOrder) {
     this.log = log;
     this.name = requireNonNull(name, "name");
     this.results = results;
     this.failures = failures;
     this.options = requireNonNull(options, "options");
+    this.keyOrder = keyOrder;
   }
 
   /** Returns the position of the group. */
@@ -77,15 +81,19 @@ public final class ConsumerGroup {
    * gets the header {@code source-offset}, and the first two kinds get the key of their input.
    */
   public ConsumerGroup resultsTo(CommitLog target) {
-    return new ConsumerGroup(log, name, Optional.of(requireOther(target)), failures, options);
+    return new ConsumerGroup(
+        log, name, Optional.of(requireOther(target)), failures, options, keyOrder);
   }
 
   /**
    * Returns a copy whose processor appends the records that fail to a log and continues, instead of
-   * stopping. They get the headers {@code source-offset} and {@code error}.
+   * stopping. They get the headers {@code source-offset} and {@code error}. A task that fails
+   * because of {@link RuntimeFailure.Unavailable} or {@link RuntimeFailure.Indeterminate} is
+   * repeated instead.
    */
   public ConsumerGroup failuresTo(CommitLog target) {
-    return new ConsumerGroup(log, name, results, Optional.of(requireOther(target)), options);
+    return new ConsumerGroup(
+        log, name, results, Optional.of(requireOther(target)), options, keyOrder);
   }
 
   private CommitLog requireOther(CommitLog target) {
@@ -98,12 +106,33 @@ public final class ConsumerGroup {
 
   /** Returns a copy whose processor runs its tasks with these options. */
   public ConsumerGroup withOptions(Options tasks) {
-    return new ConsumerGroup(log, name, results, failures, tasks);
+    return new ConsumerGroup(log, name, results, failures, tasks, keyOrder);
+  }
+
+  /**
+   * Returns a copy whose processor runs the records of each key one after another, in the order of
+   * their offsets. A record that is repeated holds back the later ones of its key. Records with
+   * different keys, or with a null or empty one, still run concurrently. Tasks are not hedged.
+   */
+  public ConsumerGroup inKeyOrder() {
+    return new ConsumerGroup(log, name, results, failures, options, true);
+  }
+
+  /** The slower copy of a hedged task would run beside the next record of its key. */
+  Options taskOptions() {
+    return new Options(
+        options.target(),
+        options.delivery(),
+        options.timeout(),
+        options.priority(),
+        options.hedged() && !keyOrder,
+        options.retryFailures());
   }
 
   /**
    * Starts to run a computation on the cluster for each record from the group's position on, and
-   * for all later ones. It runs at least once for each record, and for many records concurrently.
+   * for all later ones. It runs at least once for each record, and for many records concurrently
+   * and in any order; see {@link #inKeyOrder}.
    */
   public LogProcessor process(
       ExecutionEngine engine, DistributedComputation<CommitLogRecord, ?> computation) {

@@ -21,12 +21,17 @@ final class GroupLease {
 
   private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(3);
 
+  /** Time after the request for a renewal in which the lease is certainly held. */
+  private static final Duration CERTAIN_FOR = Duration.ofSeconds(6);
+
   private final ConsumerGroup group;
   private final LogClient client;
   private final String holder = UUID.randomUUID().toString();
 
   /** The epoch of the lease; 0 without one. */
   private final AtomicLong epoch = new AtomicLong();
+
+  private volatile long renewedNanos;
 
   GroupLease(ConsumerGroup group) {
     this.group = group;
@@ -38,10 +43,14 @@ final class GroupLease {
   }
 
   private CompletionStage<GroupStatus> send(GroupChange.Builder change, long ofEpoch) {
+    long sentNanos = client.scheduler().nanoTime();
+    boolean renews = change.hasLease();
     return client
         .changeGroup(group.log.name(), group.name, change.setHolder(holder).setEpoch(ofEpoch))
         .whenComplete((_, failed) -> {
-          if (failed != null && !LogFailure.of(failed).isTransient()) {
+          if (failed == null && renews) {
+            renewedNanos = sentNanos;
+          } else if (failed != null && !LogFailure.of(failed).isTransient()) {
             epoch.compareAndSet(ofEpoch, 0);
           }
         });
@@ -79,10 +88,21 @@ final class GroupLease {
 
   /** Commits an offset, or returns false if the lease is lost. Blocks. */
   boolean commit(long offset) {
+    return change(GroupChange.newBuilder().setCommit(offset));
+  }
+
+  /** Returns whether the lease is held. Blocks to renew it if it may have run out. */
+  boolean confirm() {
+    return client.scheduler().nanoTime() - renewedNanos < CERTAIN_FOR.toNanos()
+        ? isHeld()
+        : change(GroupChange.newBuilder().setLease(true));
+  }
+
+  private boolean change(GroupChange.Builder change) {
     long held = epoch.get();
     try {
       if (held != 0) {
-        var _ = Stages.join(send(GroupChange.newBuilder().setCommit(offset), held));
+        var _ = Stages.join(send(change, held));
       }
       return held != 0;
     } catch (LogFailure failed) {

@@ -111,7 +111,7 @@ public final class LogProcessor implements AutoCloseable {
         cursor = skipExpired(failed, current.offset());
         continue;
       }
-      if (page.count() > 0 && !pages.run(RecordConversion.recordsOf(page), this::store)) {
+      if (page.count() > 0 && !pages.run(RecordConversion.recordsOf(page), new LeasedSink())) {
         return;
       }
     }
@@ -137,18 +137,29 @@ public final class LogProcessor implements AutoCloseable {
     return client.cursor(group.log.name(), OptionalLong.of(first));
   }
 
-  /** Appends outputs and commits their records. Returns false if the lease is lost. */
-  private boolean store(List<Output> outputs) throws InterruptedException {
-    Output last = outputs.getLast();
-    if (lease.isHeld()) {
-      appendAll(group.results, outputs.stream().flatMap(each -> each.result().stream()).toList());
-      appendAll(group.failures, outputs.stream().flatMap(each -> each.failure().stream()).toList());
-      commit(last.offset() + (last.fatal().isPresent() ? 0 : 1));
+  /** Takes the outputs of a page for as long as this processor holds the lease. */
+  private final class LeasedSink implements PageRun.Sink {
+
+    @Override
+    public boolean awaitTurn() throws InterruptedException {
+      return retry(lease::confirm);
     }
-    if (last.fatal().isPresent()) {
-      throw last.fatal().get();
+
+    /** Appends outputs and commits their records. Returns false if the lease is lost. */
+    @Override
+    public boolean store(List<Output> outputs) throws InterruptedException {
+      Output last = outputs.getLast();
+      if (lease.isHeld()) {
+        appendAll(group.results, outputs.stream().flatMap(each -> each.result().stream()).toList());
+        appendAll(
+            group.failures, outputs.stream().flatMap(each -> each.failure().stream()).toList());
+        commit(last.offset() + (last.fatal().isPresent() ? 0 : 1));
+      }
+      if (last.fatal().isPresent()) {
+        throw last.fatal().get();
+      }
+      return lease.isHeld();
     }
-    return lease.isHeld();
   }
 
   /** Appends as an idempotent producer, so that a repeated request adds no duplicates. */
@@ -214,6 +225,7 @@ public final class LogProcessor implements AutoCloseable {
   public void awaitEnd() {
     String log = group.log.name();
     try {
+      group.log.logs().window().awaitQueued(log);
       // A command, unlike a query, is ordered after this node's appends.
       Operation describe = LogClient.on(log).setDescribe(true).build();
       long end = retry(() -> Stages.join(client.execute(describe))).getLogs(0).getNext();
@@ -262,7 +274,9 @@ public final class LogProcessor implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    thread.interrupt();
+    if (!stopped.isDone()) { // Otherwise the thread may be running the callbacks of whenStopped.
+      thread.interrupt();
+    }
     var _ = awaitAtMost(stopped, STOP_TIMEOUT.multipliedBy(2));
   }
 }

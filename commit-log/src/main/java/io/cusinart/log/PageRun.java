@@ -5,9 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.InputOutcome;
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.core.services.Scheduler;
 import io.cusinart.log.ReorderBuffer.Output;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.machine.LogFailure;
@@ -15,12 +19,13 @@ import io.cusinart.log.v1.LogProto;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the computation of a processor for the records of its pages, and passes their outputs on in
@@ -29,16 +34,19 @@ import org.slf4j.LoggerFactory;
  */
 final class PageRun<O> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LogProcessor.class);
   private static final String SOURCE_OFFSET = "source-offset";
   private static final int MAX_ERROR_CHARS = 1_000;
 
   /** The size of the outputs after which the group's offset is committed at the latest. */
   private static final int COMMIT_BYTES = 2 << 20;
 
+  private static final long PROBE_MILLIS = 1_000;
+
   /** The receiver of outputs. */
-  @FunctionalInterface
   interface Sink {
+
+    /** Waits until further records may run. Returns false to give up the page. */
+    boolean awaitTurn() throws InterruptedException;
 
     /** Stores the outputs of consecutive records. Returns false to give up the page. */
     boolean store(List<Output> outputs) throws InterruptedException;
@@ -47,6 +55,9 @@ final class PageRun<O> {
   private final ConsumerGroup group;
   private final ExecutionEngine engine;
   private final DistributedComputation<CommitLogRecord, O> computation;
+  private final OutageDetector outages;
+  private final AbandonedAttempts abandoned;
+  private final ProcessorWarnings warnings;
   private final long maxBytes =
       Math.clamp(Runtime.getRuntime().maxMemory() / 16, 2 * COMMIT_BYTES, 256 << 20);
 
@@ -67,40 +78,91 @@ final class PageRun<O> {
     this.group = group;
     this.engine = engine;
     this.computation = computation;
+    CommitLogs logs = group.log.logs();
+    Scheduler scheduler = logs.client().scheduler();
+    this.outages =
+        new OutageDetector(() -> answersPromptly(logs), () -> suspectsOf(engine), scheduler);
+    this.abandoned = new AbandonedAttempts(() -> suspectsOf(engine), scheduler);
+    this.warnings = new ProcessorWarnings(group.log.name(), group.name, scheduler);
+  }
+
+  private static Set<Long> suspectsOf(ExecutionEngine engine) {
+    return engine.nodes().stream()
+        .filter(each -> each.worker() && each.state() == NodeState.SUSPECTED)
+        .map(NodeInfo::incarnation)
+        .collect(Collectors.toSet());
+  }
+
+  /** Asks the leaders of all shards, which need their quorums to answer. */
+  private static boolean answersPromptly(CommitLogs logs) {
+    return Stages.join(
+        logs.client()
+            .list()
+            .handle((_, failed) -> failed == null)
+            .toCompletableFuture()
+            .completeOnTimeout(false, PROBE_MILLIS, TimeUnit.MILLISECONDS));
   }
 
   /**
-   * Runs a page in rounds, which repeat the records that were rejected or whose outcome is unknown.
-   * Returns false if the sink has given it up.
+   * Runs a page in rounds, which repeat the records whose outcome is undecided. Returns false if
+   * the sink has given it up.
    */
   boolean run(List<CommitLogRecord> page, Sink sink) throws InterruptedException {
+    warnings.startWaiting(page.getFirst().offset());
+    try {
+      return runRounds(page, sink);
+    } finally {
+      warnings.stopWaiting();
+    }
+  }
+
+  private boolean runRounds(List<CommitLogRecord> page, Sink sink) throws InterruptedException {
     var buffer = new ReorderBuffer(page.getFirst().offset(), maxBytes);
     for (int repeated = 0; ; ) {
       List<CommitLogRecord> open =
-          page.stream()
-              .filter(each -> buffer.lacks(each.offset()))
-              .limit(Math.max(1, Math.min(maxRecords, maxBytes / Math.max(1, largestBytes))))
-              .toList();
+          (group.keyOrder ? KeyOrder.select(page, buffer) : page)
+              .stream()
+                  .filter(each -> buffer.lacks(each.offset()))
+                  .limit(Math.max(1, Math.min(maxRecords, maxBytes / Math.max(1, largestBytes))))
+                  .toList();
       if (open.isEmpty()) {
         return true;
       }
       var round = new Round(buffer);
-      if (!round.run(open, sink)) {
+      if (!awaitTurn(sink) || !round.run(open, sink)) {
         return false;
       }
       largestBytes = round.largest;
-      if (round.undecided != null) {
+      InputOutcome<CommitLogRecord, O> undecided = round.undecided;
+      if (undecided != null) {
         if (++repeated == 5) {
-          LOG.warn(
-              "Group [{}] keeps repeating {} records of [{}]: {}",
-              group.name,
-              open.stream().filter(each -> buffer.lacks(each.offset())).count(),
-              group.log.name(),
-              round.undecided);
+          long count = open.stream().filter(each -> buffer.lacks(each.offset())).count();
+          warnings.onRepeated(count, undecided.input().offset(), undecided.outcome());
         }
         Thread.sleep(LogProcessor.PAUSE);
       }
     }
+  }
+
+  private boolean awaitTurn(Sink sink) throws InterruptedException {
+    while (abandoned.mayStillRun()) {
+      Thread.sleep(LogProcessor.PAUSE);
+    }
+    return sink.awaitTurn();
+  }
+
+  private boolean store(List<Output> outputs, Sink sink) throws InterruptedException {
+    warnings.stopWaiting();
+    // Before the commit, at which a program that awaits the end may exit.
+    for (Output each : outputs) {
+      each.failure()
+          .map(RecordConversion::fromMessage)
+          .ifPresent(letter ->
+              warnings.onDeadLetter(each.offset(), letter, group.failures.orElseThrow().name()));
+    }
+    boolean stored = sink.store(outputs);
+    warnings.startWaiting(outputs.getLast().offset() + 1);
+    return stored;
   }
 
   /** One job. Its monitor guards the buffer while the collecting thread runs. */
@@ -111,19 +173,19 @@ final class PageRun<O> {
 
     // Written by the collecting thread, and read after it has ended.
     private int largest;
-    private @Nullable Outcome<O> undecided;
+    private @Nullable InputOutcome<CommitLogRecord, O> undecided;
 
     Round(ReorderBuffer buffer) {
       this.buffer = buffer;
     }
 
     boolean run(List<CommitLogRecord> records, Sink sink) throws InterruptedException {
-      try (var outcomes = engine.stream(computation, records, group.options)) {
+      try (var outcomes = engine.stream(computation, records, group.taskOptions())) {
         var collector = new FutureTask<>(() -> collect(outcomes.iterator()));
         Thread.ofVirtual().name("log-outcomes-" + group.name).start(collector);
         try {
           for (List<Output> next = take(); !next.isEmpty(); next = take()) {
-            if (!sink.store(next)) {
+            if (!store(next, sink)) {
               return false;
             }
           }
@@ -143,10 +205,13 @@ final class PageRun<O> {
       try {
         while (outcomes.hasNext()) {
           InputOutcome<CommitLogRecord, O> next = outcomes.next();
-          if (isDecided(next.outcome())) {
+          if (group.keyOrder) {
+            abandoned.addFrom(next.outcome().receipt());
+          }
+          if (outages.isDecided(next.outcome())) {
             add(outputOf(next.input(), next.outcome()));
           } else {
-            undecided = next.outcome();
+            undecided = next;
           }
         }
         return true;
@@ -196,14 +261,6 @@ final class PageRun<O> {
           : new Output(
               input.offset(), none, Optional.of(failureOf(input, reason)), Optional.empty());
     }
-  }
-
-  private static boolean isDecided(Outcome<?> outcome) {
-    return switch (outcome) {
-      case Outcome.Completed<?> _, Outcome.Failed<?> _ -> true;
-      case Outcome.Cancelled<?> cancelled -> cancelled.by() == Outcome.Cause.DEADLINE;
-      case Outcome.Rejected<?> _, Outcome.Unknown<?> _ -> false;
-    };
   }
 
   private static LogProto.Record resultOf(CommitLogRecord input, Object value) {

@@ -1,5 +1,7 @@
 package io.cusinart.log;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.cusinart.log.internal.segment.RecordPage;
@@ -12,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class RecordConversion {
 
   private RecordConversion() {}
+
+  static CommitLogRecord fromText(@Nullable String key, String value) {
+    return CommitLogRecord.of(key == null ? null : key.getBytes(UTF_8), value.getBytes(UTF_8));
+  }
 
   /** Returns a message that shares the arrays of the record. */
   static LogProto.Record toMessage(CommitLogRecord record) {
@@ -37,7 +43,7 @@ final class RecordConversion {
     return page.records().stream().map(RecordConversion::fromMessage).toList();
   }
 
-  private static CommitLogRecord fromMessage(LogProto.Record message) {
+  static CommitLogRecord fromMessage(LogProto.Record message) {
     return new CommitLogRecord(
         message.getOffset(),
         message.hasKey() ? message.getKey().toByteArray() : null,

@@ -56,6 +56,18 @@ final class ReorderBuffer {
     dropSurplus();
   }
 
+  /** Returns true if this record has an output that will stop the processor. */
+  boolean isFatal(long offset) {
+    Output output = outputs.get(offset);
+    return output != null && output.fatal.isPresent();
+  }
+
+  /** Drops the output of a record, if it has one. */
+  void drop(long offset) {
+    Output dropped = outputs.remove(offset);
+    bytes -= dropped == null ? 0 : dropped.bytes();
+  }
+
   private void dropSurplus() {
     while (isFull() && !hasNext()) {
       bytes -= outputs.pollLastEntry().getValue().bytes();

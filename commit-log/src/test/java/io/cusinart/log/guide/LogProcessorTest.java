@@ -5,20 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import io.cusinart.core.LogRecorder;
 import io.cusinart.log.CommitLog;
 import io.cusinart.log.CommitLogRecord;
 import io.cusinart.log.CommitLogs;
 import io.cusinart.log.ConsumerGroup;
 import io.cusinart.log.LogProcessor;
+import io.cusinart.log.LogProducer;
 import io.cusinart.log.Retention;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -28,12 +32,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The Java API on two real nodes, with the code of the guide. */
 @Tag("cluster")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LogProcessorTest {
+
+  @RegisterExtension final LogRecorder warnings = new LogRecorder("io.cusinart.log");
 
   private final LocalCluster cluster = Cusinart.local(2);
   private final Cusinart node = cluster.nodes().getFirst();
@@ -86,12 +93,15 @@ final class LogProcessorTest {
     // tag::process
     try (var logs = CommitLogs.open(node.services())) {
       CommitLog orders = logs.create("orders");
-      orders.append("ada", "3 x 250");
-      orders.append("bob", "many x 100");
+      try (LogProducer producer = orders.producer(Duration.ofMinutes(5))) {
+        producer.append("ada", "3 x 250");
+        producer.append("bob", "many x 100");
+      } // waits for the appends, and throws if one has failed
 
       LogProcessor billing =
           orders
               .group("billing")
+              .inKeyOrder()
               .resultsTo(logs.create("invoices"))
               .failuresTo(logs.create("failed"))
               .process(node.engine(), (record, task) -> invoice(record.text()));
@@ -109,6 +119,9 @@ final class LogProcessorTest {
             assertThat(each.header("error").orElseThrow()).contains("NumberFormatException"));
     assertThat(Stages.join(logs.get("orders").group("billing").position()))
         .isEqualTo(new ConsumerGroup.Position(2, 0, 0));
+    assertThat(warnings.lines())
+        .anySatisfy(line ->
+            assertThat(line).contains("offset 1 of [orders] to [failed]", "NumberFormatException"));
   }
 
   @Test
@@ -232,5 +245,95 @@ final class LogProcessorTest {
           .allSatisfy(
               each -> assertThatThrownBy(each::run).isInstanceOf(RuntimeFailure.Invalid.class));
     }
+  }
+
+  private static List<String> textsOf(CommitLog log) {
+    return readAll(log, 0).stream().map(CommitLogRecord::text).toList();
+  }
+
+  /** Appends each record to a log, and reports an outage after the first append of offset 1. */
+  private record Trace(String log) implements DistributedComputation<CommitLogRecord, String> {
+    @Override
+    public String execute(CommitLogRecord record, TaskContext task) {
+      CommitLog trace = task.service(CommitLogs.class).get(log);
+      boolean fails = record.offset() == 1 && !textsOf(trace).contains(record.text());
+      Stages.join(trace.append(List.of(record)));
+      if (fails) {
+        throw new IllegalStateException("not stored", new RuntimeFailure.Indeterminate("no reply"));
+      }
+      return record.text();
+    }
+  }
+
+  @Test
+  void recordThatMeetsAnOutageIsRepeatedBeforeTheNextOfItsKey() {
+    try (var logs = CommitLogs.open(node.services());
+        var producer = logs.create("keyed").producer(Duration.ofMinutes(1))) {
+      CommitLog trace = logs.create("trace");
+      Stream.of("a1", "b1", "a2", "b2", "b3", "a3")
+          .forEach(each -> producer.append(each.substring(0, 1), each));
+
+      logs.get("keyed")
+          .group("g")
+          .inKeyOrder()
+          .process(node.engine(), new Trace("trace"))
+          .awaitEnd();
+
+      assertThat(textsOf(trace))
+          .containsSubsequence("a1", "a2", "a3")
+          .containsSubsequence("b1", "b1", "b2", "b3")
+          .hasSize(7);
+    }
+  }
+
+  @Test
+  void recordThatHangsOnAHealthyClusterFailsAtItsTimeout() {
+    try (var logs = CommitLogs.open(node.services())) {
+      Stages.join(logs.create("hanging").append(null, "a"));
+      CommitLog failures = logs.create("timeouts");
+
+      logs.get("hanging")
+          .group("g")
+          .failuresTo(failures)
+          .withOptions(Options.DEFAULT.withTimeout(Duration.ofMillis(500)))
+          .process(node.engine(), (_, _) -> Stages.join(new CompletableFuture<String>()))
+          .awaitEnd();
+
+      assertThat(readAll(failures, 0).getFirst().header("error").orElseThrow())
+          .contains("DEADLINE");
+    }
+  }
+
+  @Test
+  void producerAppendsNothingAfterARefusedRecordAndItsCloseThrows() {
+    try (var logs = CommitLogs.open(node.services())) {
+      LogProducer producer = logs.create("prefix").producer(Duration.ofMinutes(1));
+      byte[] reused = new byte[1];
+      for (reused[0] = 'a'; reused[0] <= 'c'; reused[0]++) {
+        producer.append(null, reused);
+      }
+      producer.append(null, new byte[(1 << 20) + 1]);
+
+      assertThatThrownBy(() -> Stages.join(producer.append(null, "d")))
+          .hasMessageContaining("has stopped");
+      assertThatThrownBy(producer::close)
+          .isInstanceOf(RuntimeFailure.Invalid.class)
+          .hasMessageStartingWith("a value has 1048577 bytes");
+      assertThat(textsOf(logs.get("prefix"))).containsExactly("a", "b", "c");
+    }
+  }
+
+  @Test
+  void failedAppendsAreLoggedOnceAndCountedByACloseOnAnInterruptedThread() {
+    try (var logs = CommitLogs.open(node.services())) {
+      IntStream.range(0, 100).forEach(_ -> logs.get("typo").append(null, "lost"));
+      Thread.currentThread().interrupt();
+    }
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(warnings.lines())
+        .satisfiesExactly(
+            first -> assertThat(first).contains("An append to [typo] has failed: there is no log"),
+            last -> assertThat(last).contains("[100] appends have failed; 0 of them"));
   }
 }

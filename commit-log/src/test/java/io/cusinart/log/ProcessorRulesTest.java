@@ -1,0 +1,150 @@
+package io.cusinart.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.api.NodeId;
+import io.cusinart.api.Outcome;
+import io.cusinart.api.Receipt;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskId;
+import io.cusinart.core.LogRecorder;
+import io.cusinart.core.services.Scheduler;
+import io.cusinart.log.ReorderBuffer.Output;
+import io.cusinart.testkit.services.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Which records a processor runs, repeats and warns of, in simulated time. */
+@Tag("pure")
+final class ProcessorRulesTest {
+
+  private static final NodeId NODE = new NodeId("a");
+  private static final long INCARNATION = 7;
+
+  @RegisterExtension final LogRecorder logged = new LogRecorder(LogProcessor.class.getName());
+
+  private final SimulatedCluster cluster = new SimulatedCluster(1, 1);
+  private final Scheduler clock = cluster.node(1).services().scheduler();
+  private final ReorderBuffer buffer = new ReorderBuffer(0, 1_000);
+  private Set<Long> suspects = Set.of();
+  private boolean answers = true;
+  private final OutageDetector outages = new OutageDetector(() -> answers, () -> suspects, clock);
+
+  private void advanceSeconds(int seconds) {
+    cluster.advance(Duration.ofSeconds(seconds));
+  }
+
+  private static Receipt receiptOf(Receipt.End end) {
+    var attempt = new Receipt.Attempt(1, NODE, INCARNATION, Duration.ZERO, Duration.ZERO, end);
+    return new Receipt(new TaskId(1, 1), List.of(attempt), Duration.ZERO);
+  }
+
+  private List<Long> select(String... keys) {
+    List<CommitLogRecord> page =
+        IntStream.range(0, keys.length)
+            .mapToObj(i -> new CommitLogRecord(i, keys[i].getBytes(UTF_8), null, List.of(), 0))
+            .toList();
+    return KeyOrder.select(page, buffer).stream().map(CommitLogRecord::offset).toList();
+  }
+
+  private void finish(long offset, Optional<RuntimeFailure> fatal) {
+    buffer.add(new Output(offset, Optional.empty(), Optional.empty(), fatal));
+  }
+
+  @Test
+  void firstOpenRecordOfEachKeyRunsWithThoseThatHaveNone() {
+    finish(1, Optional.empty());
+
+    assertThat(select("a", "b", "a", "b", "b", "", "")).containsExactly(0L, 3L, 5L, 6L);
+  }
+
+  @Test
+  void fatalFailureHoldsBackItsKey() {
+    finish(1, Optional.of(new RuntimeFailure.Invalid("bad")));
+
+    assertThat(select("a", "b", "b")).containsExactly(0L);
+  }
+
+  @Test
+  void recordThatRunsAgainIsFollowedByTheLaterOnesOfItsKey() {
+    finish(1, Optional.empty());
+    assertThat(select("a", "a")).containsExactly(0L);
+
+    finish(0, Optional.empty());
+    assertThat(select("a", "a")).containsExactly(1L);
+  }
+
+  private boolean blamesRecordFor(Throwable thrown) {
+    var failure =
+        new RuntimeFailure.ComputationFailed(
+            NODE, thrown.getClass().getName(), "", thrown.toString());
+    return outages.isDecided(new Outcome.Failed<>(failure, receiptOf(Receipt.End.FAILED)));
+  }
+
+  @Test
+  void onlyTheClassOfAFailureShowsAnOutage() {
+    var unavailable = new RuntimeFailure.Unavailable("later", Duration.ZERO);
+
+    assertThat(blamesRecordFor(unavailable)).isFalse();
+    assertThat(blamesRecordFor(new RuntimeFailure.NoAvailableNodes("none"))).isFalse();
+    assertThat(blamesRecordFor(new RuntimeFailure.Invalid("bad"))).isTrue();
+    assertThat(blamesRecordFor(new NumberFormatException(unavailable.toString()))).isTrue();
+  }
+
+  private boolean blamesRecordForALaterTimeout(boolean started) {
+    advanceSeconds(11);
+    return outages.isDecided(
+        new Outcome.Cancelled<>(started, Outcome.Cause.DEADLINE, receiptOf(Receipt.End.CANCELLED)));
+  }
+
+  @Test
+  void timeoutCountsOnlyIfTheTaskRanOnAWorkingCluster() {
+    assertThat(blamesRecordForALaterTimeout(true)).isTrue();
+    assertThat(blamesRecordForALaterTimeout(false)).isFalse();
+
+    suspects = Set.of(INCARNATION);
+    assertThat(blamesRecordForALaterTimeout(true)).isFalse();
+    assertThat(blamesRecordForALaterTimeout(true)).isTrue();
+
+    answers = false;
+    assertThat(blamesRecordForALaterTimeout(true)).isFalse();
+  }
+
+  @Test
+  void attemptOnASilentWorkerIsAwaitedUntilShortlyAfterItsReturn() {
+    var abandoned = new AbandonedAttempts(() -> suspects, clock);
+    suspects = Set.of(INCARNATION);
+    abandoned.addFrom(receiptOf(Receipt.End.COMPLETED));
+    assertThat(abandoned.mayStillRun()).isFalse();
+
+    abandoned.addFrom(receiptOf(Receipt.End.SUSPECTED));
+    advanceSeconds(15);
+    assertThat(abandoned.mayStillRun()).isTrue();
+    suspects = Set.of();
+    assertThat(abandoned.mayStillRun()).isTrue();
+    advanceSeconds(2);
+    assertThat(abandoned.mayStillRun()).isFalse();
+  }
+
+  @Test
+  void onlyARecordThatHoldsUpItsGroupIsLogged() {
+    var warnings = new ProcessorWarnings("orders", "g", clock);
+    warnings.startWaiting(4);
+    advanceSeconds(29);
+    warnings.stopWaiting();
+    warnings.startWaiting(5);
+    advanceSeconds(31);
+
+    assertThat(logged.lines())
+        .singleElement()
+        .asString()
+        .startsWith("Offset 5 of [orders] has held up group [g]");
+  }
+}
