@@ -28,13 +28,20 @@ final class InputLines {
   private final InputStream in;
   private final CharsetDecoder decoder;
   private final int maxChars;
+  private final Runnable onPause;
   private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_SIZE);
   private final CharBuffer chars = CharBuffer.allocate(BUFFER_SIZE).flip();
   private boolean ended;
   private long number;
   private boolean afterCarriageReturn;
 
-  InputLines(InputStream in, int maxChars) throws IOException {
+  /**
+   * Reads the first bytes, which tell the encoding.
+   *
+   * @param onPause called before each wait for more input, also within a line
+   */
+  InputLines(InputStream in, int maxChars, Runnable onPause) throws IOException {
+    this.onPause = onPause;
     this.in = in;
     this.maxChars = maxChars;
     bytes.put(in.readNBytes(2));
@@ -64,15 +71,6 @@ final class InputLines {
     return number;
   }
 
-  /** Returns true if a part of the next line has arrived. */
-  boolean isReady() throws IOException {
-    if (afterCarriageReturn && hasArrived() && peek() == '\n') {
-      chars.get();
-      afterCarriageReturn = false;
-    }
-    return hasArrived();
-  }
-
   private boolean hasArrived() throws IOException {
     return chars.hasRemaining() || in.available() > 0;
   }
@@ -86,6 +84,9 @@ final class InputLines {
       }
       if (malformed || ended) {
         return malformed ? MALFORMED : END;
+      }
+      if (in.available() == 0) {
+        onPause.run();
       }
       int count = in.read(bytes.compact().array(), bytes.position(), bytes.remaining());
       ended = count < 0;

@@ -2,6 +2,7 @@ package io.cusinart.cli.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.terminal.ExitStatus;
@@ -9,6 +10,7 @@ import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.server.JsonRecords;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +61,13 @@ final class LogProduceCommand implements Callable<Integer> {
               + " headers and timestamp.")
   private boolean records;
 
+  @Option(
+      names = "--retry-for",
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      description = "How long to retry while no server can append. Default: ${DEFAULT-VALUE}.")
+  private int retrySeconds;
+
   @Mixin private LogTarget target = new LogTarget();
 
   @Spec private CommandSpec spec;
@@ -74,16 +83,27 @@ final class LogProduceCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--records reads stdin, and takes no VALUE, --key or --binary");
     }
+    if (retrySeconds < 0) {
+      throw new ParameterException(
+          spec.commandLine(), "--retry-for must be 0 or more seconds but is " + retrySeconds);
+    }
     try (var node = target) {
-      var _ = node.get(node.path(), Map.of());
+      node.setRetryPeriod(Duration.ofSeconds(retrySeconds));
+      JsonNode log = node.get(node.path(), Map.of());
+      if (values.isEmpty()) {
+        node.enableFailover(log);
+      }
       appendAll(new RecordProducer(node, node.log(), this::printOffsets));
     } catch (RuntimeFailure | IOException failure) {
       if (appended == 0) {
         throw failure;
       }
       throw new RuntimeFailure.Indeterminate(
-          "%s; the first %s records were appended, so do not send them again"
-              .formatted(failure.getMessage(), appended));
+          "%s; %sthe first %s records were appended, so do not send them again"
+              .formatted(
+                  failure.getMessage(),
+                  failure instanceof RuntimeFailure.Indeterminate ? "at least " : "",
+                  appended));
     }
     return ExitStatus.DONE;
   }
@@ -103,12 +123,10 @@ final class LogProduceCommand implements Callable<Integer> {
     if (binary) {
       writer.add(recordOf("stdin", System.in.readNBytes(MAX_VALUE_BYTES + 1)));
     } else if (values.isEmpty()) {
-      var lines = new InputLines(System.in, records ? MAX_RECORD_CHARS : MAX_VALUE_BYTES);
+      var lines =
+          new InputLines(System.in, records ? MAX_RECORD_CHARS : MAX_VALUE_BYTES, writer::flush);
       for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
         addLine(writer, line.get(), lines.number());
-        if (!lines.isReady()) {
-          writer.flush();
-        }
       }
     }
   }

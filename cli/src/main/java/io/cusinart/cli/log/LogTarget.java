@@ -30,6 +30,7 @@ final class LogTarget implements AutoCloseable {
 
   private static final String DEFAULT_NODE = "127.0.0.1:18080";
   private static final Duration TIMEOUT = Duration.ofSeconds(25);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RETRY_PERIOD = Duration.ofSeconds(30);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
@@ -51,6 +52,8 @@ final class LogTarget implements AutoCloseable {
 
   private @Nullable OperatorClient node;
   private boolean answered;
+  private Duration retryPeriod = RETRY_PERIOD;
+  private @Nullable OtherServers others;
 
   static ObjectNode object() {
     return JSON.objectNode();
@@ -137,9 +140,28 @@ final class LogTarget implements AutoCloseable {
     return CommandJson.readReply(reply, JsonNode.class);
   }
 
+  void setRetryPeriod(Duration period) {
+    retryPeriod = period;
+  }
+
+  /** Lets retries use any worker that has the log whose description was just received. */
+  void enableFailover(JsonNode description) {
+    ObjectNode request = requestWith(Map.of());
+    path().forEach(request.putArray("path")::add);
+    others =
+        new OtherServers(
+            Objects.requireNonNull(node),
+            other -> {
+              String reply =
+                  other.query(LogConnection.NAME, "get", request.toString(), PROBE_TIMEOUT);
+              long id = CommandJson.readReply(reply, JsonNode.class).path("logId").asLong();
+              return id == description.path("logId").asLong();
+            });
+  }
+
   /**
-   * Repeats an idempotent request for up to 30 s, or for ever, unless no node has ever answered.
-   * Fails with {@link RuntimeFailure.Indeterminate} if any attempt did.
+   * Repeats an idempotent request for the retry period, or for ever, unless no node has ever
+   * answered. Fails with {@link RuntimeFailure.Indeterminate} if any attempt did.
    */
   JsonNode retry(boolean forever, Supplier<JsonNode> request) {
     long start = System.nanoTime();
@@ -149,11 +171,14 @@ final class LogTarget implements AutoCloseable {
         return request.get();
       } catch (RuntimeFailure.Unavailable | RuntimeFailure.Indeterminate failure) {
         uncertain = failure instanceof RuntimeFailure.Indeterminate ? failure : uncertain;
-        if (!answered || (!forever && System.nanoTime() - start > RETRY_PERIOD.toNanos())) {
+        if (!answered || (!forever && System.nanoTime() - start > retryPeriod.toNanos())) {
           throw Objects.requireNonNullElse(uncertain, failure);
         }
         close();
         LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+        if (others != null) {
+          node = others.connectNext(endpoint::client).orElse(null);
+        }
       }
     }
   }
