@@ -15,6 +15,7 @@
   <properties>
     <module.name>io.cusinart.kvs</module.name>
     <test.forks>2</test.forks>
+    <guava-testlib.version>33.5.0-jre</guava-testlib.version>
     <jedis.version>6.0.0</jedis.version>
     <lettuce.version>6.5.5.RELEASE</lettuce.version>
   </properties>
@@ -70,6 +71,19 @@
       <artifactId>lettuce-core</artifactId>
       <version>${lettuce.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava-testlib</artifactId>
+      <version>${guava-testlib.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- Jedis brings another version. -->
+        <exclusion>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_annotations</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

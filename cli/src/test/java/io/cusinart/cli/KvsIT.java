@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,22 @@ final class KvsIT extends CommandFixture {
   private void expectOutput(String expected, String... words) {
     assertThat(run(words)).as(err).isZero();
     assertThat(out).isEqualTo(expected + "\n");
+  }
+
+  @Test
+  @Tag("long")
+  void exampleOfTheGuideRunsWithSubmit() {
+    try (ProcessGroup processes = ProcessGroup.open()) {
+      String example = Path.of("../examples/Sessions.java").toAbsolutePath().toString();
+      JavaProcess program =
+          processes.start(
+              JavaCommand.of(Main.class)
+                  .quickJvm()
+                  .withArgs("submit", "--at", start(processes), example));
+
+      assertThat(program.awaitExit(TIMEOUT)).as("%s", program.lines()).isZero();
+      assertThat(program.lines()).contains("login 1 of ada", "request of ada", "open sessions: 0");
+    }
   }
 
   @Test
