@@ -6,16 +6,25 @@ import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.sharding.internal.client.BatchCompleter;
+import io.cusinart.sharding.internal.client.PendingWrites;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The caller's side of a type of entities. It sends the commands to one entity one after the other,
@@ -26,6 +35,8 @@ final class EntityClient {
 
   static final int MAX_OPEN = 10_000;
 
+  private static final Logger LOG = LoggerFactory.getLogger(EntityClient.class);
+
   private final String type;
   private final Scheduler scheduler;
   private final Duration timeout;
@@ -34,7 +45,13 @@ final class EntityClient {
   private final Supplier<CompletionStage<Void>> start;
 
   private final Mailboxes waiting;
-  private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
+
+  /** The open requests, with true for those that are commands. */
+  private final Map<CompletableFuture<?>, Boolean> open = new ConcurrentHashMap<>();
+
+  /** The commands that were open when closing began. */
+  private final Set<CompletableFuture<?>> closing = ConcurrentHashMap.newKeySet();
+
   private volatile boolean closed;
 
   EntityClient(
@@ -49,18 +66,19 @@ final class EntityClient {
   /** Sends a command after the earlier ones to its entity. The function receives the deadline. */
   <R> CompletableFuture<R> ask(String id, LongFunction<CompletionStage<R>> send) {
     Objects.requireNonNull(id, "id");
-    return failOnClose(() -> enqueue(id, send));
+    return failOnClose(true, () -> enqueue(id, send));
   }
 
   /** Starts a request that fails when this client is closed. */
   <R> CompletableFuture<R> track(Supplier<CompletionStage<R>> request) {
-    return failOnClose(() -> start.get().thenCompose(_ -> request.get()));
+    return failOnClose(false, () -> start.get().thenCompose(_ -> request.get()));
   }
 
-  private <R> CompletableFuture<R> failOnClose(Supplier<CompletionStage<R>> request) {
+  private <R> CompletableFuture<R> failOnClose(
+      boolean command, Supplier<CompletionStage<R>> request) {
     var result = new CompletableFuture<R>();
     // Added before the check, so that a concurrent close either finds the command or is seen here.
-    open.add(result);
+    open.put(result, command);
     if (closed) {
       complete(result, null, unavailable("the entities of this node are closed"));
     } else {
@@ -115,12 +133,63 @@ final class EntityClient {
     }
   }
 
+  /**
+   * Waits a few seconds for the commands that are open now. Blocks, also on an interrupted thread.
+   * Further commands are accepted, because a worker serves until its shards are handed over.
+   */
+  static void awaitCommands(Collection<EntityClient> clients) {
+    var commands = new ArrayList<CompletableFuture<?>>();
+    for (EntityClient each : clients) {
+      each.markCommandsAsClosing();
+      commands.addAll(each.closing);
+    }
+    var _ =
+        CompletableFuture.allOf(commands.toArray(CompletableFuture<?>[]::new))
+            .handle((_, _) -> true)
+            .completeOnTimeout(
+                false, PendingWrites.NODE_CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+            .join();
+  }
+
+  private void markCommandsAsClosing() {
+    open.forEach((request, command) -> {
+      if (command) {
+        closing.add(request);
+      }
+    });
+  }
+
+  private void logUnfinishedCommands() {
+    markCommandsAsClosing();
+    long unfinished = closing.stream().filter(EntityClient::isUnfinished).count();
+    closing.clear();
+    if (unfinished > 0) {
+      LOG.warn(
+          "[{}] commands to the entities [{}] have failed while the client closed, and may be lost; wait for their replies first",
+          unfinished,
+          type);
+    }
+  }
+
+  /** An exception of the entity's own code is a reply. */
+  private static boolean isUnfinished(CompletableFuture<?> command) {
+    return switch (command.state()) {
+      case RUNNING -> true;
+      case FAILED ->
+          command.exceptionNow() instanceof RuntimeFailure.Unavailable
+              || command.exceptionNow() instanceof RuntimeFailure.Indeterminate;
+      case SUCCESS, CANCELLED -> false;
+    };
+  }
+
   /** Fails the open commands, whose timers end with the node, and refuses further ones. */
   void close() {
     closed = true;
+    logUnfinishedCommands();
     var failure =
         new RuntimeFailure.Indeterminate("the entities of this node were closed before the reply");
-    open.forEach(each -> complete(each, null, failure));
+    List<CompletableFuture<?>> requests = List.copyOf(open.keySet());
+    new BatchCompleter().complete(requests.size(), i -> complete(requests.get(i), null, failure));
   }
 
   /** Decodes the reply to a command that was carried out. */

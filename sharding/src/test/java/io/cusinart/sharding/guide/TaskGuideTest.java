@@ -35,7 +35,7 @@ final class TaskGuideTest {
     @Override
     public Account.Reply execute(Long cents, TaskContext task) {
       var accounts = task.service(Entities.class).stored("account", new Account(0));
-      return accounts.ask(account, new Account.Deposit(cents), task.id().toString()).join();
+      return Stages.join(accounts.ask(account, new Account.Deposit(cents), task.id().toString()));
     }
   }
 

@@ -51,6 +51,7 @@ final class ClientCalls {
   private final Map<String, Deque<Pending>> queues = new HashMap<>();
   private int open;
   private int addedUp;
+  private int failedWhileClosing;
   private boolean closed;
 
   /**
@@ -143,8 +144,12 @@ final class ClientCalls {
 
   private void complete(String name, List<ClientOperation> batch) {
     var futures = new ArrayList<ClientFuture<?>>();
-    batch.forEach(each -> futures.addAll(each.futures()));
-    release(batch.size(), futures.size() - batch.size());
+    int failed = 0;
+    for (ClientOperation each : batch) {
+      futures.addAll(each.futures());
+      failed += each.hasFailed() ? each.futures().size() : 0;
+    }
+    release(batch.size(), futures.size() - batch.size(), failed);
     ClientCompletions.complete(futures, () -> startNext(name));
   }
 
@@ -153,7 +158,7 @@ final class ClientCalls {
     var _ =
         turn.thenApply(_ -> exchange.call().get())
             .handle((value, failure) -> {
-              release(1, 0);
+              release(1, 0, failure == null ? 0 : 1);
               startNext(name);
               return failure == null
                   ? exchange.result().complete(value)
@@ -162,7 +167,8 @@ final class ClientCalls {
     Thread.startVirtualThread(() -> turn.complete(null));
   }
 
-  private synchronized void release(int calls, int increments) {
+  private synchronized void release(int calls, int increments, int failed) {
+    failedWhileClosing += closed && !drained.isDone() ? failed : 0;
     open -= calls;
     addedUp -= increments;
   }
@@ -186,7 +192,9 @@ final class ClientCalls {
     }
   }
 
-  /** Refuses further calls, waits for the open ones, and returns how many are left. */
+  /**
+   * Refuses further calls, waits for the open ones, and returns how many have failed or are left.
+   */
   int close(Duration timeout) {
     synchronized (this) {
       closed = true;
@@ -194,7 +202,9 @@ final class ClientCalls {
     }
     drained.completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS).join();
     synchronized (this) {
-      return open + addedUp;
+      int failed = failedWhileClosing;
+      failedWhileClosing = 0;
+      return failed + open + addedUp;
     }
   }
 }

@@ -153,6 +153,10 @@ final class ClientOperation implements ClientCalls.Pending {
         type, sum, element.encoded().array(), element.tag(), value.array(), equal, unreadable);
   }
 
+  boolean hasFailed() {
+    return outcome == null || outcome.failure() != 0;
+  }
+
   void end(Outcome result) {
     outcome = result;
   }

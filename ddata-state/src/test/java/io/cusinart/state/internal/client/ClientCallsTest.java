@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
@@ -130,6 +131,22 @@ final class ClientCallsTest {
     Thread waiter = Thread.startVirtualThread(new FutureTask<>(future::get));
     await().until(() -> LockSupport.getBlocker(waiter) instanceof ClientFuture);
     return waiter;
+  }
+
+  @Test
+  void closingCountsTheCallsThatFailWhileItWaits() throws Exception {
+    var _ = increment(1);
+    var closing = new FutureTask<>(() -> calls.close(Duration.ofMinutes(1)));
+    Thread closer = Thread.startVirtualThread(closing);
+    await().until(() -> LockSupport.getBlocker(closer) instanceof ForkJoinPool.ManagedBlocker);
+
+    Sent next = sent.take();
+    next.batch()
+        .getFirst()
+        .end(new Outcome(0, StateOperations.NO_BYTES, Outcome.UNAVAILABLE, "no worker"));
+    next.done().run();
+
+    assertThat(closing.get()).isOne();
   }
 
   @Test
