@@ -36,7 +36,7 @@ final class Session extends AbstractMatchingBehavior<Session.Command> {
   /** The user writes no more; the session ends once all its lines are processed. */
   record InputClosed() implements Command {}
 
-  /** The connection is closed or closing, so nothing more can be sent on it. */
+  /** The server has ended the conversation, so the lines that still wait are dropped. */
   record Disconnected() implements Command {}
 
   /** The user has got the name that it asked for. */
@@ -265,7 +265,7 @@ final class Session extends AbstractMatchingBehavior<Session.Command> {
 
     @Override
     public void onDisconnected() {
-      session.tell(new Disconnected());
+      session.tell(new InputClosed());
     }
   }
 }

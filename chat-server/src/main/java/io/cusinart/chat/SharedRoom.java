@@ -173,6 +173,11 @@ final class SharedRoom {
     }
 
     @Override
+    public void onLinesMissed(UserId writer, String server) {
+      connected.send(writer, "*** the users on " + server + " have missed some of your lines");
+    }
+
+    @Override
     public void reportProblem(String line) {
       log.accept(line);
     }

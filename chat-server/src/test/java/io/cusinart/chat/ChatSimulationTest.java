@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 final class ChatSimulationTest {
 
   private static final int SEEDS = TestSeed.count(100);
+  private static final String MISSED = "*** the users on node-1 have missed some of your lines";
 
   private static void forAllSeeds(LongConsumer test) {
     long first = TestSeed.get();
@@ -73,6 +74,7 @@ final class ChatSimulationTest {
           assertThat(linesFrom("user-" + i, reader)).containsExactly(numbers("user-" + i, count));
         }
         assertThat(reader.lines).noneMatch(line -> line.endsWith(" has disconnected"));
+        assertThat(reader.lines).noneMatch(line -> line.contains("have missed"));
       }
     });
   }
@@ -192,6 +194,28 @@ final class ChatSimulationTest {
             "*** bob has disconnected",
             "*** bob has connected");
     assertThat(ann.lines).endsWith("*** bob has connected", "<bob>: hello");
+    assertThat(notices(bob)).containsOnlyOnce(MISSED);
+  }
+
+  @Test
+  void onlyTheWriterOfMissedLinesIsTold() {
+    forAllSeeds(seed -> {
+      var world = new SimulatedChat(2, seed);
+      SimulatedUser ann = world.enter(0, "ann");
+      SimulatedUser bob = world.enter(1, "bob");
+      SimulatedUser cat = world.enter(1, "cat");
+      cat.write("before");
+      world.cluster.node(2).suspect();
+      world.advance(3_000);
+      bob.write("unheard");
+      world.advance(100);
+      world.cluster.node(2).trust();
+      world.advance(3_000);
+
+      assertThat(ann.lines).contains("<cat>: before").doesNotContain("<bob>: unheard");
+      assertThat(bob.lines).containsOnlyOnce(MISSED);
+      assertThat(cat.lines).doesNotContain(MISSED);
+    });
   }
 
   @Test
@@ -248,6 +272,7 @@ final class ChatSimulationTest {
       assertThat(second.lines)
           .contains(
               "*** the name gus belongs to somebody on node-1 who had it before you, choose another");
+      assertThat(fay.lines).containsOnlyOnce(MISSED);
       assertThat(first.isNamed()).isTrue();
       assertThat(linesFrom("fay", eve)).containsExactly(numbers("fay", 100));
     });

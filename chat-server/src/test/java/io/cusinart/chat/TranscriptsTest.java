@@ -7,8 +7,12 @@ import io.cusinart.core.LocalCluster;
 import io.cusinart.core.node.NodeServices;
 import io.cusinart.core.transport.StreamManager;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -16,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * The lines that users read on two servers that share a room. CHAT and X numbers refer to the
@@ -262,5 +268,35 @@ final class TranscriptsTest {
     }
 
     oda.reads(IntStream.range(0, 600).mapToObj("<ned>: %d"::formatted).toArray(String[]::new));
+  }
+
+  /** The server's writes fail while lines wait for the rate limit, and others in the socket. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void allLinesOfAUserWhoClosesWithoutReadingAreDelivered() throws IOException {
+    Talker pam = connect(0, "pam");
+    String lines = IntStream.range(0, 2_000).mapToObj(i -> i + "\n").collect(Collectors.joining());
+
+    try (var bot = new Socket(InetAddress.getLoopbackAddress(), servers.get(1).port())) {
+      bot.getOutputStream().write(("bot\n" + lines).getBytes(StandardCharsets.UTF_8));
+    }
+
+    pam.reads("*** bot has connected");
+    assertThat(pam.readsUntil("*** bot has disconnected"))
+        .hasSize(2_000)
+        .isEqualTo(lines.lines().map(each -> "<bot>: " + each).toList());
+  }
+
+  @Test
+  void connectionsThatAreResetFreeThePlacesOfTheirAddress() throws IOException {
+    Talker quin = connect(0, "quin");
+    for (int i = 0; i < 70; i++) {
+      try (var bot = new Socket(InetAddress.getLoopbackAddress(), servers.getFirst().port())) {
+        bot.setSoLinger(true, 0);
+        bot.getOutputStream().write("reset\n".getBytes(StandardCharsets.UTF_8));
+        quin.reads("*** reset has connected");
+      }
+      quin.reads("*** reset has disconnected");
+    }
   }
 }

@@ -24,6 +24,7 @@ public final class Client {
   private final AtomicInteger unprocessedLines = new AtomicInteger();
 
   private ClientListener listener = ClientListener.NONE;
+  private Runnable onEnded = () -> {};
   private boolean closing;
 
   Client(Channel channel, BroadcastWriter writer) {
@@ -94,7 +95,7 @@ public final class Client {
   boolean write(ByteBuf lines) {
     if (closing || !channel.isWritable()) {
       lines.release();
-      return closing;
+      return closing || (channel instanceof DuplexChannel duplex && duplex.isOutputShutdown());
     }
     var _ = channel.write(lines, channel.voidPromise());
     return true;
@@ -116,7 +117,15 @@ public final class Client {
     channel.config().setAutoRead(true);
     channel.writeAndFlush(lastLines).addListener(_ -> closeOutput());
     var timeout = channel.eventLoop().schedule(this::close, LINGER_SECONDS, TimeUnit.SECONDS);
-    channel.closeFuture().addListener(_ -> timeout.cancel(false));
+    channel.closeFuture().addListener(_ -> timeout.cancel(false)).addListener(_ -> onEnded.run());
+  }
+
+  /**
+   * Sets the action for when the server has closed the connection. That may be long after the user
+   * did, whose last lines are still sent at the limited rate.
+   */
+  void whenEnded(Runnable action) {
+    onEnded = action;
   }
 
   /**

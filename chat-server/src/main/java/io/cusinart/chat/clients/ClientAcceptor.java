@@ -118,6 +118,8 @@ public final class ClientAcceptor implements AutoCloseable {
             .option(ChannelOption.SO_BACKLOG, 4_096)
             .childOption(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            // A failed write must not discard the lines that wait in the socket.
+            .childOption(ChannelOption.AUTO_CLOSE, false)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(
@@ -159,7 +161,7 @@ public final class ClientAcceptor implements AutoCloseable {
               .formatted(limits.maxPerAddress()));
       return;
     }
-    channel.closeFuture().addListener(_ -> limiter.removeConnection(from.getAddress()));
+    client.whenEnded(() -> limiter.removeConnection(from.getAddress()));
     Optional<ClientConnection> admitted =
         clients.admit(channel, maxConnections, ExchangeState.UNUSED);
     if (admitted.isEmpty()) {

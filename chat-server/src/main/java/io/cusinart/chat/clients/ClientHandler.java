@@ -3,6 +3,7 @@ package io.cusinart.chat.clients;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
+import io.netty.channel.socket.ChannelOutputShutdownException;
 import io.netty.handler.codec.TooLongFrameException;
 
 /** Passes the lines and events of a connection on to the {@link ClientListener}. */
@@ -47,7 +48,7 @@ final class ClientHandler extends SimpleChannelInboundHandler<String> {
   public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
     if (thrown instanceof TooLongFrameException) {
       client.listener().onLineTooLong();
-    } else {
+    } else if (!(thrown instanceof ChannelOutputShutdownException)) {
       var _ = context.close();
     }
   }

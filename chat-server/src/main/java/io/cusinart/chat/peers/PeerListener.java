@@ -3,6 +3,7 @@ package io.cusinart.chat.peers;
 import io.cusinart.chat.room.RoomEvent;
 import io.cusinart.chat.room.Server;
 import io.cusinart.chat.room.User;
+import io.cusinart.chat.room.UserId;
 import java.util.List;
 
 /** The room, as other servers use it. Called by tasks of the {@link RoomExecutor}. */
@@ -23,6 +24,9 @@ public interface PeerListener {
 
   /** Removes a server that was silent for too long. */
   void onServerLost(Server server);
+
+  /** Tells a user of this server that some of its lines never reached the named server. */
+  default void onLinesMissed(UserId writer, String server) {}
 
   /** Tells the operator of a problem, in one line. */
   void reportProblem(String line);

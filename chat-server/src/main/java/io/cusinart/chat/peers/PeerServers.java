@@ -33,6 +33,7 @@ public final class PeerServers {
   private final RoomExecutor room;
   private final PeerListener listener;
   private final PeerLink.LocalServer local;
+  private final GapReports gaps;
   private final RemoteServers servers;
   private final Registration membership;
   private final Map<PeerId, PeerLink> links = new HashMap<>();
@@ -51,7 +52,8 @@ public final class PeerServers {
   public PeerServers(KernelServices node, long self, RoomExecutor room, PeerListener listener) {
     this.room = room;
     this.listener = listener;
-    this.servers = new RemoteServers(room, listener);
+    this.gaps = new GapReports(node, room, this::onGap);
+    this.servers = new RemoteServers(room, listener, gaps);
     PeerClient<Message, PeerReply> client = node.peers().register(ChatWire.PROTOCOL, new Inbox());
     this.local = new PeerLink.LocalServer(self, room, client, new ReplayBuffer(), listener);
     onMembers(node.membership().now());
@@ -76,6 +78,15 @@ public final class PeerServers {
     @Override
     public void onConnected(PeerId to) {
       room.execute(() -> linkTo(to).ifPresent(PeerLink::onConnected));
+    }
+  }
+
+  private void onGap(PeerId at, GapReports.Gap gap) {
+    if (gap.server() == local.id()) {
+      local
+          .events()
+          .writersOf(gap.first(), gap.last())
+          .forEach(writer -> listener.onLinesMissed(writer, at.id().value()));
     }
   }
 
@@ -207,6 +218,7 @@ public final class PeerServers {
       links.values().forEach(PeerLink::close);
       links.clear();
       local.client().close();
+      gaps.close();
       then.run();
     });
   }

@@ -7,9 +7,12 @@ import io.cusinart.core.services.PeerId;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * The other chat servers, and the position in the events of each. Not thread-safe; confined to the
@@ -19,6 +22,8 @@ final class RemoteServers {
 
   /** Time a server has to reconnect before its users are removed. */
   private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final int MAX_REMOVED = 1_000;
 
   private static final class RemoteServer {
     final Server server;
@@ -38,9 +43,14 @@ final class RemoteServers {
 
   private final RoomExecutor room;
   private final PeerListener listener;
+  private final GapReports gaps;
   private final Map<PeerId, RemoteServer> servers = new HashMap<>();
 
-  RemoteServers(RoomExecutor room, PeerListener listener) {
+  /** The last event received from each server that was removed, by its run, oldest first. */
+  private final SequencedMap<Long, Long> removed = new LinkedHashMap<>();
+
+  RemoteServers(RoomExecutor room, PeerListener listener, GapReports gaps) {
+    this.gaps = gaps;
     this.room = room;
     this.listener = listener;
   }
@@ -89,6 +99,7 @@ final class RemoteServers {
     switch (message) {
       case Message.Whole(long number, List<User> users) -> {
         boolean eventsLost = sender.seen > 0 && number > sender.seen;
+        reportGap(from, sender, number);
         sender.seen = number;
         listener.onUsers(sender.server, users, eventsLost);
       }
@@ -116,8 +127,26 @@ final class RemoteServers {
         RECONNECT_TIMEOUT,
         () -> {
           if (lost.lost && lost.losses == loss && servers.values().remove(lost)) {
+            remember(lost);
             listener.onServerLost(lost.server);
           }
         });
+  }
+
+  private void remember(RemoteServer lost) {
+    if (lost.seen > 0) {
+      removed.putLast(lost.server.id(), lost.seen);
+    }
+    if (removed.size() > MAX_REMOVED) {
+      removed.pollFirstEntry();
+    }
+  }
+
+  /** Reports the events that a list of users with this number skips, if somebody missed them. */
+  private void reportGap(PeerId from, RemoteServer sender, long number) {
+    long seen = Objects.requireNonNullElse(removed.remove(sender.server.id()), sender.seen);
+    if (seen > 0 && number > seen && !listener.localUsers().isEmpty()) {
+      gaps.send(from, new GapReports.Gap(sender.server.id(), seen + 1, number));
+    }
   }
 }

@@ -1,12 +1,17 @@
 package io.cusinart.chat.peers;
 
 import io.cusinart.chat.room.RoomEvent;
+import io.cusinart.chat.room.UserId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The latest events of this server, numbered from 2: the start of the server counts as the first,
@@ -21,6 +26,10 @@ final class ReplayBuffer {
   private static final long MOST_CHARS = 8 << 20;
 
   private final Deque<Message.Numbered> last = new ArrayDeque<>();
+
+  /** The number of each user's latest line among the events that are no longer kept. */
+  private final Map<UserId, Long> evictedLines = new HashMap<>();
+
   private long number = 1;
   private long chars;
 
@@ -29,9 +38,36 @@ final class ReplayBuffer {
     last.add(next);
     chars += size(next);
     while (last.size() > MOST_NEWS || chars > MOST_CHARS) {
-      chars -= size(last.remove());
+      evict(last.remove());
     }
     return next;
+  }
+
+  private void evict(Message.Numbered oldest) {
+    chars -= size(oldest);
+    if (oldest.news() instanceof RoomEvent.Said(UserId user, _)) {
+      evictedLines.put(user, oldest.number());
+    } else if (oldest.news() instanceof RoomEvent.Left(UserId user, _)) {
+      evictedLines.remove(user);
+    }
+  }
+
+  /** Returns the users who wrote lines in this inclusive range, whose end must be recent. */
+  Set<UserId> writersOf(long from, long to) {
+    var writers = new HashSet<UserId>();
+    evictedLines.forEach((user, latest) -> {
+      if (latest >= from) {
+        writers.add(user);
+      }
+    });
+    for (Message.Numbered each : last) {
+      if (each.number() >= from
+          && each.number() <= to
+          && each.news() instanceof RoomEvent.Said(UserId user, _)) {
+        writers.add(user);
+      }
+    }
+    return writers;
   }
 
   private static long size(Message.Numbered entry) {

@@ -49,4 +49,16 @@ final class ReplayBufferTest {
     assertThat(events.after(93)).isPresent();
     assertThat(events.after(92)).isEmpty();
   }
+
+  @Test
+  void writersAreKnownAfterTheirLinesWereEvicted() {
+    var events = new ReplayBuffer();
+    events.add(new RoomEvent.Said(new UserId(1, 1), "received"));
+    long first = events.add(new RoomEvent.Said(new UserId(1, 2), "missed")).number();
+    long last = events.add(new RoomEvent.Said(new UserId(1, 3), "x".repeat(8 << 20))).number();
+    events.add(new RoomEvent.Said(new UserId(1, 4), ""));
+
+    assertThat(events.writersOf(first, last))
+        .containsExactlyInAnyOrder(new UserId(1, 2), new UserId(1, 3));
+  }
 }
