@@ -91,6 +91,13 @@ final class SupervisedNode {
         : Optional.empty();
   }
 
+  /** Returns an event if this line of the output says that a port is open to other machines. */
+  Optional<SupervisorEvent> openPortIn(String line) {
+    return textAfter("listens on all interfaces", line)
+        .map(details ->
+            new SupervisorEvent.NodeListensOnAllInterfaces(name(), details, System.nanoTime()));
+  }
+
   /** Sets the address of a service, which stays listed while the node restarts. */
   void setService(String service, String address) {
     services.put(service, address);
@@ -127,7 +134,11 @@ final class SupervisedNode {
 
   /** Returns the reason if this line of the output announces a planned restart. */
   Optional<String> restartReasonIn(String line) {
-    String prefix = "node " + name() + " restarts: ";
+    return textAfter("restarts:", line);
+  }
+
+  private Optional<String> textAfter(String words, String line) {
+    String prefix = "node " + name() + " " + words + " ";
     return line.startsWith(prefix)
         ? Optional.of(line.substring(prefix.length()))
         : Optional.empty();
