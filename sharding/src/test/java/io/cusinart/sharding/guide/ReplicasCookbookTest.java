@@ -171,13 +171,13 @@ final class ReplicasCookbookTest {
     public Boolean execute(Integer order, TaskContext task) {
       var permits = task.service(Entities.class).stored("permits", new Permits(Map.of()));
       String holder = task.id() + "/" + task.attempt();
-      if (!permits.ask("partner", new Permit(holder, false)).join()) {
+      if (!Stages.join(permits.ask("partner", new Permit(holder, false)))) {
         throw new RuntimeFailure.Unavailable("no permit is free", Duration.ofMillis(100));
       }
       try {
         return sendToPartner(order);
       } finally {
-        permits.ask("partner", new Permit(holder, true)).join();
+        Stages.join(permits.ask("partner", new Permit(holder, true)));
       }
     }
   }
