@@ -81,8 +81,15 @@ final class AppendWindow {
         });
   }
 
+  /** Reports an append that was not sent. That is no failure in a task that is cancelled. */
+  void onRefused(String log, LogFailure failure) {
+    if (!isCancelledTask()) {
+      onFailed(log, failure);
+    }
+  }
+
   /** Counts a failed append, and logs the first of a series. */
-  void onFailed(String log, Throwable failure) {
+  private void onFailed(String log, Throwable failure) {
     failed.incrementAndGet();
     if (!log.equals(failingLog.getAndSet(log))) {
       warnings.add(
@@ -116,6 +123,7 @@ final class AppendWindow {
 
   /** Waits for the appends in flight, and logs how many have failed since the last call. */
   void drain(Duration timeout) {
+    // A cancelled task must end now. Its worker completes the appends, or logs their failure.
     long unanswered = isCancelledTask() || awaitEmpty(timeout) ? 0 : inFlight.get();
     long count = failed.getAndSet(0);
     if (count + unanswered > 0) {
@@ -127,7 +135,6 @@ final class AppendWindow {
     }
   }
 
-  /** A cancelled task must end now. Its worker completes the appends, or logs their failure. */
   private static boolean isCancelledTask() {
     CallingBody task = BodyThreads.caller();
     return task != null && task.cancelled();

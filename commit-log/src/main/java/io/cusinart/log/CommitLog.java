@@ -110,7 +110,7 @@ public final class CommitLog {
 
   /** Logs an append that was not sent, and returns its stage. */
   CompletionStage<Long> refuse(LogFailure refused) {
-    logs.window().onFailed(name, refused);
+    logs.window().onRefused(name, refused);
     return CompletableFuture.failedStage(refused.toRuntimeFailure());
   }
 
