@@ -2,6 +2,7 @@ package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
@@ -110,6 +111,7 @@ public final class Entities implements AutoCloseable {
         node.addHealthCheck(
             DueTaskHealth.CHECK, () -> dueHealth.issue(node.scheduler().currentTimeMillis())));
     registrations.add(node.admin().register(EntityAdmin.SERVICE, commands));
+    registrations.add(node.beforeLeaving(this::awaitCommands));
     registrations.add(node.provide(Entities.class, this));
   }
 
@@ -287,13 +289,20 @@ public final class Entities implements AutoCloseable {
     return client;
   }
 
+  private void awaitCommands() {
+    // A simulated node makes no progress while its thread waits.
+    if (node instanceof ActorAccess) {
+      EntityClient.awaitCommands(clients.values());
+    }
+  }
+
   private void closeClients() {
     closed = true;
     clients.values().forEach(EntityClient::close);
   }
 
   /**
-   * Fails the open commands of this node and stops its replicas, which blocks for a few seconds.
+   * Waits up to 4 s for the open commands of this node, fails the rest, and stops its replicas.
    * In-memory entities stay until the node leaves. If {@code open} was called several times, only
    * the last matching call of this method has an effect. None has if the node runs the service
    * {@code entities}.
@@ -302,6 +311,7 @@ public final class Entities implements AutoCloseable {
   public void close() {
     synchronized (slot) {
       if (--users == 0 && !ownedByNode) {
+        awaitCommands();
         slot.instance.clear();
         closeClients();
         registrations.forEach(Registration::close);
