@@ -59,6 +59,7 @@ nav:
       - docs/guide/dataflow.md
       - docs/guide/reading-files.md
       - docs/guide/tasks-and-state.md
+      - docs/guide/clients.md
       - docs/guide/cookbook.md
       - docs/guide/testing.md
   - State and services:
