@@ -98,6 +98,7 @@ final class AppendWindow {
   }
 
   /** Registers a producer's append. Returns its stage, which also ends when the node closes. */
+  @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
   CompletionStage<Result> trackQueued(String log, CompletionStage<Result> append) {
     CompletableFuture<Result> result = append.toCompletableFuture();
     queued.put(result, log);
