@@ -250,7 +250,7 @@ final class HarmfulProgramsIT {
     System.out.print(output);
     assertThat(output).contains("99 completed").containsPattern("failed: .*input.*57");
     patiently().until(this::isAtFullStrength);
-    // The input crashes two processes, so at least one worker keeps its task.
+    // The input crashes two workers, so at least one worker keeps its task.
     List<NodeStatus> after = nodes();
     List<String> spared =
         IntStream.range(0, before.size())

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The letters for the next envelope to a peer. Only those of a int burst wait for each other, which
- * spares most of them an envelope and a wakeup of the event loop. Pure; not thread-safe.
+ * The letters for the next envelope to a peer. Only those of a long burst wait for each other,
+ * which spares most of them an envelope and a wakeup of the event loop. Pure; not thread-safe.
  */
 final class LetterBatch {
 
