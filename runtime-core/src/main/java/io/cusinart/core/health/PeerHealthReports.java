@@ -10,6 +10,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The latest health reports of other nodes. Thread-safe. */
 public final class PeerHealthReports {
 
+  /** Delays a node's readiness. It is no fault, so {@link #reasonsOf} omits it. */
+  public static final HealthIssue STARTING =
+      HealthIssue.blocks("start", "the node's services are starting");
+
   private record ReceivedReport(HealthReport report, long skewMillis) {}
 
   private final Map<Long, ReceivedReport> reports = new ConcurrentHashMap<>();
@@ -32,7 +36,9 @@ public final class PeerHealthReports {
   /** Returns the health issues in the latest report of a node; empty if there is none. */
   public List<HealthIssue> reasonsOf(long incarnation) {
     ReceivedReport last = reports.get(incarnation);
-    return last == null ? List.of() : last.report().reasons();
+    return last == null
+        ? List.of()
+        : last.report().reasons().stream().filter(each -> !each.equals(STARTING)).toList();
   }
 
   /**

@@ -130,7 +130,7 @@ final class NodeDiagnostics implements AutoCloseable {
         .failure()
         .ifPresent(why -> issues.addFirst(HealthIssue.blocks(HealthServer.FATAL_CHECK, why)));
     if (!started && issues.stream().noneMatch(HealthIssue::blocking)) {
-      issues.addFirst(HealthIssue.blocks("start", "the node's services are starting"));
+      issues.addFirst(PeerHealthReports.STARTING);
     }
     return issues;
   }
@@ -188,6 +188,11 @@ final class NodeDiagnostics implements AutoCloseable {
   /** Adds a health check. The returned action removes it. */
   Runnable addCheck(HealthCheck check) {
     return runner.add(check);
+  }
+
+  /** Returns the reports for health checks, whose callers must learn that services still start. */
+  HealthReports readinessReports() {
+    return new HealthReports(this::probeIssues, healthReports.others(), healthReports.clock());
   }
 
   /** Returns this node's health reports and those of its peers. */

@@ -127,9 +127,13 @@ public final class NodeServices implements KernelServices, ActorAccess {
     delayReadiness(plugins.whenStarted());
   }
 
+  NodeDiagnostics diagnostics() {
+    return rejoinState.diagnostics();
+  }
+
   @Override
   public void delayReadiness(CompletionStage<?> step) {
-    rejoinState.diagnostics().delayReadiness(step);
+    diagnostics().delayReadiness(step);
   }
 
   @Override
@@ -363,7 +367,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
   /** Returns the skew of this node's clock, see {@link Scheduler#clockSkew}. */
   private Optional<Duration> clockSkew(Duration limit) {
     return HealthRules.skewOfMost(
-            rejoinState.diagnostics().healthReports().others().skewsMillis(), limit.toMillis())
+            diagnostics().healthReports().others().skewsMillis(), limit.toMillis())
         .map(Duration::ofMillis);
   }
 }

@@ -200,7 +200,7 @@ final class SubmissionPath {
                 metrics,
                 environment.askLoad(),
                 report -> reports.tell(new SubmitterActor.LoadArrived(report)),
-                diagnostics.healthReports()),
+                diagnostics.readinessReports()),
             (worker, timeout) ->
                 kernel.transport().enabled() && environment.answersCalls().test(worker)
                     ? checkAndTime(worker, timeout, views)
