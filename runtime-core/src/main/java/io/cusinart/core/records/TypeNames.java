@@ -31,7 +31,7 @@ final class TypeNames {
   static final String NULL = "null";
 
   /**
-   * The JDK looks up the permitted subclasses anew for each call, which every message would pay.
+   * The JDK looks up the permitted subclasses again for each call, which every message would pay.
    */
   private static final ClassValue<List<Class<?>>> VARIANTS =
       new ClassValue<>() {

@@ -72,7 +72,7 @@ public final class ImmutabilityCache {
 
   /**
    * Tests if no mutable object can be reached from a value. Also returns false for a cycle, and for
-   * a container of more than {@code maxParts}, which a program may create anew in each command.
+   * a container of more than {@code maxParts}, which a program may recreate in each command.
    */
   boolean isImmutable(Object value, ObjectLayout layout, long maxParts) {
     return new Search(maxParts).run(value, layout);
