@@ -64,6 +64,8 @@ final class SimulatedGrowthTest {
             && IntStream.range(0, seen.count())
                 .mapToObj(seen::leaderOf)
                 .anyMatch(Optional.of(added.id())::equals));
+    // A shard that keeps its leader may still be moving a follower.
+    shards.advanceUntil(() -> shards.list(1).stream().allMatch(ShardStatus::healthy));
     shards.advanceSeconds(1);
     assertThat(shards.list(1)).allMatch(ShardStatus::healthy);
   }
