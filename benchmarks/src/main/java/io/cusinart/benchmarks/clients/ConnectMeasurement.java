@@ -117,7 +117,7 @@ public final class ConnectMeasurement {
   }
 
   private void startHazelcast() {
-    var members = HazelcastMembers.start(jvms, launcher.home(), rival.classes(), NODES);
+    var members = HazelcastMembers.start(jvms, launcher.home(), rival.classes().toString(), NODES);
     running.addAll(members.processes());
     hazelcastAddress = members.address();
   }

@@ -28,9 +28,9 @@ public record HazelcastMembers(List<JavaProcess> processes, String address) {
    * Starts the members, and waits until they have formed one cluster.
    *
    * @param home the project's directory
-   * @param classes the folder with the classes of the tasks
+   * @param classes the class path of the tasks
    */
-  public static HazelcastMembers start(BenchJvms jvms, Path home, Path classes, int count) {
+  public static HazelcastMembers start(BenchJvms jvms, Path home, String classes, int count) {
     List<Integer> ports = FreePorts.pick(count + 1);
     BenchmarkedSystem system = BenchmarkedSystem.HAZELCAST;
     JavaCommand member =
