@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # Functions of the scripts in .ci, which call them in the project's directory.
 
+# The options of Maven that skip the tests of some modules. Set by .ci/run.
+skipped_parts=()
+
 feature_version() {
   sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release" 2>/dev/null
 }
@@ -105,7 +108,7 @@ conclude() { # PROJECT...
 # The long tests use the fixed seed too, unless TEST_SEED is set.
 maven() { # ARGUMENT...
   MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -B -ntp \
-    -Dsurefire.printSummary -Dfailsafe.printSummary "-Dcusinart.test.seed=${TEST_SEED:-1}" "$@"
+    "-Dcusinart.test.seed=${TEST_SEED:-1}" "${skipped_parts[@]}" "$@"
 }
 
 # Creates a Maven repository that links to the libraries that Maven has already downloaded, but
@@ -120,26 +123,32 @@ create_repository() { # FOLDER
 }
 
 # Compiles in Maven's own JVM, so that the compiler warms up once and not twice per module.
+# Needs -Pquick, because that JVM lacks the exports for Error Prone.
 build() { # ARGUMENT...
-  local options=(-Xms512m -XX:ReservedCodeCacheSize=240m) name
-  # What Error Prone needs; the pom gives the same to a forked compiler.
-  for name in api file main model parser processing tree util; do
-    options+=("--add-exports=jdk.compiler/com.sun.tools.javac.$name=ALL-UNNAMED")
-  done
-  for name in code comp; do
-    options+=("--add-opens=jdk.compiler/com.sun.tools.javac.$name=ALL-UNNAMED")
-  done
+  local options=(-Xms512m -XX:ReservedCodeCacheSize=240m)
   # The muted logger warns once per module that the toolchains plugin is not marked as thread-safe.
   JAVA_HOME=$jdk MAVEN_OPTS="${options[*]} ${MAVEN_OPTS:-}" maven -T2 -DskipTests \
     -Dmaven.compiler.fork=false package "$@" \
     -Dorg.slf4j.simpleLogger.log.org.apache.maven.lifecycle.internal.builder.BuilderCommon=error
 }
 
-# Checks the format and runs the static analysis. Lowers the priority of the calling shell for good.
+# The formatter needs Maven itself on the JDK 25.
+check_format() {
+  JAVA_HOME=$jdk maven -q -Ppeers spotless:check
+}
+
+# Runs the compilations of `mvn -Plong,peers test-compile` in a project that has not been built.
+# Maven would load Error Prone again for each of them, so that the JIT compiler would never catch
+# up. It therefore only records their arguments, and one JVM runs them with one copy of Error Prone.
 analyze() {
-  renice -n 19 -p "$BASHPID" >/dev/null
-  # The formatter needs Maven itself on the JDK 25.
-  JAVA_HOME=$jdk mvn -B -ntp -q -Ppeers spotless:check && build -Plong,peers
+  local folder=$PWD/target/compilations exports
+  mkdir -p "$folder"
+  COMPILATIONS=$folder JAVA_HOME=$jdk maven -q -Plong,peers \
+    "-Dmaven.compiler.executable=$PWD/.ci/record-javac" test-compile || return
+  mapfile -t exports < <(sed -n 's|.*<arg>-J\(--add-.*\)</arg>|\1|p' pom.xml)
+  "$jdk/bin/java" "${exports[@]}" -XX:+UseSerialGC -Xms2g -XX:MetaspaceSize=256m \
+    -XX:+UseTransparentHugePages -cp "$(sed -n '/^"-processorpath"$/{n;s/"//gp}' "$folder/000")" \
+    .ci/Compile.java "$folder"/*
 }
 
 # Runs `cusinart bench counts` on the jars that are already built; the launcher would build again.
@@ -195,7 +204,8 @@ run_long_tests() { # TAGS [CLASS[#METHOD]]...
   maven "${options[@]}" integration-test || status=1
 
   step "results of the long tests"
-  search_long_reports '*.txt' '^Tests run:|<<< (FAILURE|ERROR)' || status=1
+  # A part of .ci/run may have no test with these tags.
+  search_long_reports '*.txt' '^Tests run:|<<< (FAILURE|ERROR)' || ((${#skipped_parts[@]} > 0)) || status=1
   maven "${options[@]}" -q -pl '!bom' failsafe:verify || status=1
   check_skipped_tests long-tests || status=1
   for selected in "$@"; do
