@@ -91,9 +91,9 @@ read_user_options() {
 read_user_options
 
 # Deserialization sets final fields, for which JDK 26 prints a warning (JEP 500). JDK 25 would refuse
-# the option.
+# the option, and --enable-final-field-mutation would turn off the linking of classes in AOT caches.
 allow_final_field_mutation() {
-  [[ $(feature_version "$jdk") -lt 26 ]] || flags+=(--enable-final-field-mutation=ALL-UNNAMED)
+  [[ $(feature_version "$jdk") -lt 26 ]] || flags+=(--illegal-final-field-mutation=allow)
 }
 
 # Prints the name of the folder of the AOT caches. Another build or JDK has another name; neither

@@ -185,7 +185,7 @@ final class LauncherTest {
       throws IOException {
     List<String> options = optionsOf("status", java);
 
-    assertThat(options.contains("--enable-final-field-mutation=ALL-UNNAMED")).isEqualTo(exists);
+    assertThat(options.contains("--illegal-final-field-mutation=allow")).isEqualTo(exists);
     assertThat(options)
         .filteredOn(option -> option.startsWith("--"))
         .isEqualTo(JvmTuning.permissionsOn(java));

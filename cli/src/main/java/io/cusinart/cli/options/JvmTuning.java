@@ -49,7 +49,8 @@ public final class JvmTuning {
         new ArrayList<>(
             List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
     if (java >= FIRST_JAVA_WITH_FINAL_FIELD_CHECK) {
-      options.add("--enable-final-field-mutation=ALL-UNNAMED");
+      // Unlike --enable-final-field-mutation, this keeps the linked classes of an AOT cache.
+      options.add("--illegal-final-field-mutation=allow");
     }
     return List.copyOf(options);
   }
