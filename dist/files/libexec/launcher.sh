@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The logic that the launchers of the checkout and of the distribution share. A launcher sources
-# this file, sets jdk by find_java, and calls use_jars and exec_command.
+# this file, and calls require_java, use_jars and exec_command.
 
 jdk=
 flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
@@ -27,22 +27,95 @@ feature_version() {
   sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release" 2>/dev/null
 }
 
-# Prints the home of the first Java 25 or newer that has this program.
-find_java() { # PROGRAM
-  local candidate on_path
-  if on_path=$(command -v "$1"); then
-    on_path=$(dirname "$(dirname "$(readlink -f "$on_path")")")
-  fi
-  for candidate in "${JAVA_HOME:-}" "${CUSINART_JDK:-}" "$on_path" \
-    /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* \
-    "${HOME:-}"/.sdkman/candidates/java/* "${HOME:-}"/.jdks/* \
-    {,"${HOME:-}"}/Library/Java/JavaVirtualMachines/*/Contents/Home; do
-    if [[ -n $candidate && -x $candidate/bin/$1 && $(feature_version "$candidate") -ge 25 ]]; then
-      echo "$candidate"
-      return
-    fi
+# Prints the directory above the one in which the links of a program end.
+home_of() { # PROGRAM
+  local file
+  file=$(command -v "$1") && file=$(readlink -f "$file") && echo "${file%/*/*}"
+}
+
+# Prints the home of the Java that a command starts, which may be a shim of a version manager.
+ask_for_home() { # COMMAND
+  local home line
+  home=$(home_of "$1") || return 0
+  [[ ! -f $home/release ]] || { echo "$home" && return; }
+  # The stub of macOS may open a dialog, and only starts what is in JavaVirtualMachines.
+  [[ $home/bin != /usr/bin || ! -x /usr/libexec/java_home ]] || return 0
+  while IFS= read -r -t 60 line; do
+    [[ $line != *' java.home = '* ]] || echo "${line#*java.home = }"
+  done < <(exec env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS \
+    "$1" -Xmx32m -XshowSettings:properties -version </dev/null 2>&1)
+}
+
+# Calls `VISITOR PROGRAM HOME` for each possible home of a Java, until a call succeeds.
+visit_javas() { # VISITOR PROGRAM
+  local each user=${HOME:-}
+  for each in "${JAVA_HOME:-}" "${CUSINART_JDK:-}" "$(home_of "$2")" \
+    /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* "$user"/{.sdkman/candidates/java,.jdks}/* \
+    {/Library,"$user"/Library}/Java/JavaVirtualMachines/*/Contents/Home; do
+    "$@" "$each" && return
+  done
+  # Only now, because asking a shim starts a JVM.
+  for each in "${JAVA_HOME:+$JAVA_HOME/bin/java}" "${CUSINART_JDK:+$CUSINART_JDK/bin/java}" java; do
+    [[ -n $each ]] && "$@" "$(ask_for_home "$each")" && return
+  done
+  # What is installed, but not selected. The home may be inside a bundle of macOS or Homebrew.
+  for each in "${JAVA_HOME:-}" "${CUSINART_JDK:-}" \
+    {"${HOMEBREW_PREFIX:-/opt/homebrew}",/usr/local,/home/linuxbrew/.linuxbrew}/opt/openjdk{@*,} \
+    "${ASDF_DATA_DIR:-$user/.asdf}"/installs/java/* "${JENV_ROOT:-$user/.jenv}"/versions/* \
+    "${MISE_DATA_DIR:-${XDG_DATA_HOME:-$user/.local/share}/mise}"/installs/java/* \
+    "${SDKMAN_DIR:-/usr/local/sdkman}"/candidates/java/* /usr/lib64/jvm/*; do
+    [[ -d $each ]] || continue
+    "$@" "$each" || "$@" "$each/Contents/Home" || "$@" "$(home_of "$each/bin/java")" && return
   done
   return 1
+}
+
+print_if_suitable() { # PROGRAM HOME
+  [[ -n $2 && -x $2/bin/$1 && $(feature_version "$2") -ge 25 ]] && echo "$2"
+}
+
+# Prints the home of the first Java 25 or newer that has this program.
+find_java() { # PROGRAM
+  visit_javas print_if_suitable "$1"
+}
+
+# Prints the version and the home of a Java. Always fails, so that all are visited.
+describe_java() { # PROGRAM HOME
+  local version lack=
+  [[ -n $2 && -x $2/bin/java ]] || return 1
+  # Java 8 runs in a subdirectory of its JDK.
+  version=$(sed -n 's/^JAVA_VERSION="\([^"]*\).*/\1/p' "$2/release" "${2%/jre}/release" 2>/dev/null)
+  [[ -x $2/bin/$1 ]] || lack=" without $1"
+  [[ -z $version ]] || echo "${version%%$'\n'*}$lack in $2"
+  return 1
+}
+
+# Prints a command that installs a JDK where find_java looks.
+install_command() {
+  if command -v brew >/dev/null; then
+    echo 'brew install openjdk@25'
+  elif [[ -d ${SDKMAN_DIR:-${HOME:-}/.sdkman} ]]; then
+    echo 'sdk install java'
+  elif command -v mise >/dev/null; then
+    echo 'mise install java@temurin-25'
+  elif [[ -d ${ASDF_DATA_DIR:-${HOME:-}/.asdf}/plugins/java ]]; then
+    echo 'asdf install java latest:temurin-25'
+  elif [[ -n $(apt-cache show openjdk-25-jdk-headless 2>/dev/null) ]]; then
+    echo 'sudo apt install openjdk-25-jdk-headless'
+  elif command -v dnf >/dev/null; then
+    echo 'sudo dnf install java-25-openjdk-devel'
+  else
+    echo 'curl -s https://get.sdkman.io | bash && . ~/.sdkman/bin/sdkman-init.sh && sdk install java'
+  fi
+}
+
+# Sets jdk, or fails with the newest Java that there is.
+require_java() { # PROGRAM NAME
+  local newest found='no Java'
+  jdk=$(find_java "$1") && return
+  newest=$(visit_javas describe_java "$1" | LC_ALL=C sort -s -n -r | sed -n 1p) || true
+  [[ -z $newest ]] || found="Java $newest"
+  fail "needs $2 25 or newer but found $found; set JAVA_HOME, or install one with: $(install_command)"
 }
 
 # Sets the class path, in an order that no locale changes: an AOT cache fits one order only.

@@ -51,6 +51,7 @@ final class LauncherTest {
   private static final String MAVEN =
       """
       #!/usr/bin/env bash
+      [[ $1 != --version ]] || exit 0
       [[ -z ${FAILS:-} ]] || { echo "[ERROR] it does not compile"; exit 1; }
       echo "[INFO] Building Cusinart Process Tools 1.0-SNAPSHOT          [4/18]"
       echo "[INFO] Downloading from central: a.pom"
@@ -274,6 +275,15 @@ final class LauncherTest {
     changeSources();
 
     assertThat(run(Map.of("PATH", tools.toString()), "status").lines()).contains("new", "status");
+  }
+
+  @Test
+  void launcherBuildsWithTheWrapperIfMavenIsAShimWithoutAVersion() throws IOException {
+    Files.move(tools.resolve("mvn"), checkout.resolve("mvnw"));
+    writeProgram(tools.resolve("mvn"), "#!/bin/sh\nexit 126\n");
+    changeSources();
+
+    assertThat(run(Map.of(), "status").lines()).contains("new", "status");
   }
 
   @Test
