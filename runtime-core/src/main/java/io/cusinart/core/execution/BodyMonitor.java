@@ -25,7 +25,7 @@ final class BodyMonitor {
 
   BodyMonitor(PoolThreads threads, Supplier<TaskScopes> scopes) {
     this.scopes = scopes;
-    this.parked = new ParkedBodies(threads);
+    this.parked = new ParkedBodies(threads, KernelThreads::cpuTimeOf);
   }
 
   /** Watches the child processes of an attempt if it was cancelled, unless too many are watched. */

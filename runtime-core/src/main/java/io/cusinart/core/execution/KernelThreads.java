@@ -47,14 +47,13 @@ final class KernelThreads {
 
   /**
    * Returns the CPU time of a process. On Linux, it includes the children that have ended, which do
-   * all the work of a shell script.
+   * all the work of a shell script. On macOS, it is unknown for other processes.
    */
-  static Duration cpuTimeOf(ProcessHandle process) {
+  static Optional<Duration> cpuTimeOf(ProcessHandle process) {
     return readStat(PROC.resolve(Long.toString(process.pid())))
         .map(fields -> fields.subList(FIRST_TIME_FIELD, END_OF_TIME_FIELDS))
         .map(times -> TICK.multipliedBy(times.stream().mapToLong(Long::parseLong).sum()))
-        .or(() -> process.info().totalCpuDuration())
-        .orElse(Duration.ZERO);
+        .or(() -> process.info().totalCpuDuration());
   }
 
   /** Returns the fields that follow the name; see proc_pid_stat(5). */

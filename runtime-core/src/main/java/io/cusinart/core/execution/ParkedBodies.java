@@ -4,6 +4,7 @@ import io.cusinart.core.internal.exit.ChildProcesses;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +46,11 @@ final class ParkedBodies {
     static final Result NONE = new Result(Set.of(), 0);
   }
 
+  /** The ids of the JVM's children that compute, and of those whose CPU time is unknown. */
+  private record Children(Set<Long> computing, Set<Long> unmeasured) {
+    static final Children NONE = new Children(Set.of(), Set.of());
+  }
+
   private enum Wait {
     PROCESS,
     CLASS
@@ -53,13 +60,15 @@ final class ParkedBodies {
   private final CpuSamples threadTimes = new CpuSamples();
   private final CpuSamples processTimes = new CpuSamples();
   private final PoolThreads pool;
+  private final Function<ProcessHandle, Optional<Duration>> cpuTimes;
   private List<RunningBody> lastParked = List.of();
   private Result last = Result.NONE;
   private long changedNanos;
   private long inspectedNanos;
 
-  ParkedBodies(PoolThreads pool) {
+  ParkedBodies(PoolThreads pool, Function<ProcessHandle, Optional<Duration>> cpuTimes) {
     this.pool = pool;
+    this.cpuTimes = cpuTimes;
   }
 
   /** Inspects the bodies, but less often while nothing changes, since it may read all processes. */
@@ -90,18 +99,18 @@ final class ParkedBodies {
     boolean hasChildren =
         waits.containsValue(Wait.PROCESS)
             || parked.stream().flatMap(ParkedBodies::childrenOf).findAny().isPresent();
-    Set<Long> computing = hasChildren ? findComputingChildren() : Set.of();
-    long unowned =
-        computing.size()
-            - all.stream().flatMap(ParkedBodies::childrenOf).filter(computing::contains).count();
+    Children children = hasChildren ? inspectChildren() : Children.NONE;
+    int unowned = countUnowned(children, all);
     var idle = new HashSet<TaskAttempt>();
     int doubtful = 0;
     for (RunningBody body : parked) {
       List<Thread> own = started.getOrDefault(body.thread(), List.of());
-      if (childrenOf(body).anyMatch(computing::contains)) {
+      if (childrenOf(body).anyMatch(children.computing()::contains)) {
         continue;
       }
-      if (waits.get(body.thread().threadId()) == Wait.CLASS || anyComputes(own)) {
+      if (waits.get(body.thread().threadId()) == Wait.CLASS
+          || anyComputes(own)
+          || childrenOf(body).anyMatch(children.unmeasured()::contains)) {
         doubtful++;
       } else if (unowned > 0 && waitsForUnknownChild(body, own, waits)) {
         unowned--;
@@ -111,6 +120,14 @@ final class ParkedBodies {
       }
     }
     return new Result(idle, doubtful);
+  }
+
+  /** Counts the children that may compute, and that no body is known to have started. */
+  private static int countUnowned(Children children, List<RunningBody> bodies) {
+    var unowned = new HashSet<>(children.computing());
+    unowned.addAll(children.unmeasured());
+    bodies.stream().flatMap(ParkedBodies::childrenOf).forEach(unowned::remove);
+    return unowned.size();
   }
 
   private static Stream<Long> childrenOf(RunningBody body) {
@@ -163,17 +180,21 @@ final class ParkedBodies {
     return any;
   }
 
-  /** Returns the ids of the JVM's children that compute, or of which a descendant does. */
-  private Set<Long> findComputingChildren() {
+  /** Classifies the JVM's children. A descendant counts for the child that it stems from. */
+  private Children inspectChildren() {
     ProcessHandle self = ProcessHandle.current();
     var computing = new HashSet<Long>();
+    var unmeasured = new HashSet<Long>();
     for (ProcessHandle each : ChildProcesses.descendantsOf(self)) {
-      long cpuNanos = KernelThreads.cpuTimeOf(each).toNanos();
-      if (processTimes.hasAdvanced(each.pid(), cpuNanos) || KernelThreads.isAwake(each)) {
+      Optional<Duration> time = cpuTimes.apply(each);
+      if (time.isEmpty()) {
+        ancestorBelow(self, each).ifPresent(child -> unmeasured.add(child.pid()));
+      } else if (processTimes.hasAdvanced(each.pid(), time.get().toNanos())
+          || KernelThreads.isAwake(each)) {
         ancestorBelow(self, each).ifPresent(child -> computing.add(child.pid()));
       }
     }
-    return computing;
+    return new Children(computing, unmeasured);
   }
 
   private static Optional<ProcessHandle> ancestorBelow(ProcessHandle root, ProcessHandle process) {
