@@ -17,7 +17,13 @@ import javax.net.ssl.TrustManager;
 final class RuntimeTrial {
 
   private static final List<String> MODULES =
-      List.of("java.logging", "jdk.management", "jdk.unsupported");
+      List.of(
+          "java.logging",
+          "java.naming",
+          "java.sql",
+          "jdk.management",
+          "jdk.net",
+          "jdk.unsupported");
 
   private static final String PROTOCOL = "TLSv1.3";
 

@@ -141,8 +141,8 @@ final class HostShellTest {
 
   @Test
   void trialNamesAMissingModuleButNeedsNoTrustStore() throws Exception {
-    assertThat(JvmFailure.reportedIn(tryJava(JAVA, "--limit-modules=java.se,jdk.management")))
-        .hasValue("missing modules: jdk.unsupported");
+    assertThat(JvmFailure.reportedIn(tryJava(JAVA, "--limit-modules=java.logging,jdk.management")))
+        .hasValue("missing modules: java.naming, java.sql, jdk.net, jdk.unsupported");
     assertThat(JvmFailure.reportedIn(tryJava(JAVA, "-Djavax.net.ssl.trustStoreType=none")))
         .isEmpty();
   }
