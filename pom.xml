@@ -87,11 +87,13 @@
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
 
     <!-- What the JVMs of tests need to be quiet on JDK 25 -->
-    <test.jvm.args>${test.leak.detection} ${test.jvm.memory} ${test.jvm.pages} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <test.jvm.args>${test.leak.detection} ${test.jvm.memory} ${test.jvm.pages} ${test.jvm.tmpdir} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
     <!-- With the default sizes, loading and compiling classes causes full collections of up to a second. -->
     <test.jvm.memory>-XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m</test.jvm.memory>
     <!-- Set by the profile huge-pages. -->
     <test.jvm.pages/>
+    <!-- Set by the profile linked-tmpdir. -->
+    <test.jvm.tmpdir/>
     <!-- Options for the leak detector of Netty, in the module whose tests ask it. -->
     <test.leak.detection/>
     <!-- JVMs for the unit tests of a module, side by side. -->
@@ -658,6 +660,8 @@
         <cusinart.test.seed>${maven.build.timestamp}</cusinart.test.seed>
         <compiler.test.checks>${compiler.checks}</compiler.test.checks>
         <errorprone.selection/>
+        <!-- Some long tests pass paths to processes with another root or without /proc. -->
+        <test.jvm.tmpdir/>
         <long.runs>${maven.multiModuleProjectDirectory}/target/long-runs-${maven.build.timestamp}.txt</long.runs>
       </properties>
     </profile>
@@ -689,6 +693,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- On macOS, the temporary directory is behind a symbolic link. This gives Linux the same. -->
+      <id>linked-tmpdir</id>
+      <activation>
+        <file>
+          <exists>/proc/self/root/tmp</exists>
+        </file>
+      </activation>
+      <properties>
+        <test.jvm.tmpdir>-Djava.io.tmpdir=/proc/self/root/tmp</test.jvm.tmpdir>
+      </properties>
     </profile>
     <profile>
       <!-- Uses the classes of the previous build, whatever has changed. -->

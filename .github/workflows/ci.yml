@@ -50,3 +50,32 @@ jobs:
         run: |
           sudo env JAVA_HOME="$JAVA_HOME" CONDA="$CONDA" \
             MAVEN_OPTS="-Dmaven.repo.local=$HOME/.m2/repository" "$SCRIPT" $PART
+
+  # The commands of the README, on the systems that the scripts do not cover.
+  portability:
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {system: macos-15, java: '25'}
+          # The newest JDK.
+          - {system: ubuntu-24.04, java: '27'}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - name: Run the tests
+        run: ./mvnw -B -ntp --fail-at-end verify
+      # On macOS, /bin/bash is version 3.2.
+      - name: Build with the launcher, create the AOT caches, and run a cluster
+        if: ${{ !cancelled() }}
+        env:
+          CUSINART_TRAINING: foreground
+        run: /bin/bash ./cusinart demo

@@ -223,7 +223,7 @@ final class JavaProcessTest {
   }
 
   @Test
-  void environmentDirectoryAndJvmArgumentsReachTheChild(@TempDir Path directory) {
+  void environmentDirectoryAndJvmArgumentsReachTheChild(@TempDir Path directory) throws Exception {
     JavaCommand show =
         JavaCommand.of(ShowMain.class)
             .quickJvm()
@@ -235,7 +235,10 @@ final class JavaProcessTest {
 
     assertThat(child.lines())
         .containsExactly(
-            "value", "property", directory.toString(), "" + ProcessHandle.current().pid());
+            "value",
+            "property",
+            directory.toRealPath().toString(),
+            "" + ProcessHandle.current().pid());
   }
 
   @Test
