@@ -49,10 +49,14 @@
     <!-- The Automatic-Module-Name of a module that programs depend on. -->
     <module.name/>
 
+    <!-- The command has a later Pekko than the libraries; docs/upgrading-pekko.md gives the reason. -->
+    <pekko.command.version>1.7.1</pekko.command.version>
+    <pekko.modules.version>${pekko.version}</pekko.modules.version>
+
     <!-- Run-time libraries beside those of the BOM -->
     <micrometer.version>1.18.0</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -136,11 +140,77 @@
         <artifactId>peers-common</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <!-- The modules of Pekko that a node uses, in a version that needs no BOM. -->
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-actor_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-actor-typed_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-sharding_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-tools_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-coordination_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-pki_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-protobuf-v3_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-remote_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-serialization-jackson_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-slf4j_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-stream_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
       <!-- Without LMDB and its native bindings: durable state has a journal of its own. -->
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-cluster-typed_2.13</artifactId>
-        <version>${pekko.version}</version>
+        <version>${pekko.modules.version}</version>
         <exclusions>
           <exclusion>
             <groupId>org.lmdbjava</groupId>
@@ -151,7 +221,7 @@
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-distributed-data_2.13</artifactId>
-        <version>${pekko.version}</version>
+        <version>${pekko.modules.version}</version>
         <exclusions>
           <exclusion>
             <groupId>org.lmdbjava</groupId>
@@ -162,7 +232,7 @@
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-cluster-sharding-typed_2.13</artifactId>
-        <version>${pekko.version}</version>
+        <version>${pekko.modules.version}</version>
         <exclusions>
           <exclusion>
             <groupId>org.lmdbjava</groupId>
@@ -464,7 +534,7 @@
                     <exclude>log4j:*</exclude>
                     <exclude>org.lz4:*</exclude>
                     <exclude>at.yawk.lz4:lz4-java:[,1.11.4)</exclude>
-                    <exclude>ch.qos.logback:*:[,1.5.37)</exclude>
+                    <exclude>ch.qos.logback:*:[,1.6.3)</exclude>
                     <exclude>com.esotericsoftware:kryo:[,5.6.2)</exclude>
                     <exclude>com.fasterxml.jackson.core:jackson-core:[,2.22.4)</exclude>
                     <exclude>com.fasterxml.jackson.core:jackson-databind:[,2.22.4)</exclude>
@@ -640,6 +710,18 @@
       </properties>
     </profile>
     <profile>
+      <!-- On macOS, the temporary directory is behind a symbolic link. This gives Linux the same. -->
+      <id>linked-tmpdir</id>
+      <activation>
+        <file>
+          <exists>/proc/self/root/tmp</exists>
+        </file>
+      </activation>
+      <properties>
+        <test.jvm.tmpdir>-Djava.io.tmpdir=/proc/self/root/tmp</test.jvm.tmpdir>
+      </properties>
+    </profile>
+    <profile>
       <!-- Also the tests with the tag slow, and all seeds. .ci/run uses it. -->
       <id>slow</id>
       <properties>
@@ -693,18 +775,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- On macOS, the temporary directory is behind a symbolic link. This gives Linux the same. -->
-      <id>linked-tmpdir</id>
-      <activation>
-        <file>
-          <exists>/proc/self/root/tmp</exists>
-        </file>
-      </activation>
-      <properties>
-        <test.jvm.tmpdir>-Djava.io.tmpdir=/proc/self/root/tmp</test.jvm.tmpdir>
-      </properties>
     </profile>
     <profile>
       <!-- Uses the classes of the previous build, whatever has changed. -->

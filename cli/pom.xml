@@ -13,6 +13,7 @@
   <description>The cusinart command.</description>
 
   <properties>
+    <pekko.modules.version>${pekko.command.version}</pekko.modules.version>
     <integration.tests.required>true</integration.tests.required>
     <test.forks>2</test.forks>
   </properties>

@@ -14,6 +14,7 @@
   <description>The archive that operators install.</description>
 
   <properties>
+    <pekko.modules.version>${pekko.command.version}</pekko.modules.version>
     <integration.tests.required>true</integration.tests.required>
   </properties>
 

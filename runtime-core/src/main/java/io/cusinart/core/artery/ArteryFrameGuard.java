@@ -5,7 +5,8 @@ import javax.net.ssl.SSLException;
 
 /**
  * Checks the lengths of inbound frames before Artery reads them, because Artery allocates a buffer
- * of any length that a frame announces (apache/pekko#3492). Not thread-safe.
+ * of any length that a frame announces (apache/pekko#3492). Pekko 1.7.1 has its own limit, but an
+ * embedded node may run on 1.7.0. Not thread-safe.
  */
 final class ArteryFrameGuard {
 

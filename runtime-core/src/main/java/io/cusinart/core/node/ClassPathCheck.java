@@ -37,7 +37,11 @@ final class ClassPathCheck {
   private static final String PEKKO_ADVICE =
       "import io.cusinart:cusinart-bom before other BOMs, and set no version of Pekko yourself";
 
-  /** The major and minor version of Pekko. Its patch versions are interchangeable. */
+  /** From 1.7.1, the serializers of these modules call classes that pekko-actor 1.7.0 lacks. */
+  private static final List<String> USERS_OF_NEW_ACTOR_CLASSES =
+      List.of("pekko-cluster", "pekko-cluster-sharding", "pekko-distributed-data", "pekko-remote");
+
+  /** The major and minor version of Pekko. */
   private record PekkoRelease(int major, int minor) {
     private static final Pattern VERSION = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})(\\D.*)?");
 
@@ -127,7 +131,7 @@ final class ClassPathCheck {
     }
   }
 
-  /** Returns the module to warn of. Pekko itself refuses a mix of patch versions. */
+  /** Returns the module to warn of. Pekko itself warns of a mix of patch versions. */
   static Optional<String> checkPekko(SortedMap<String, String> versions) {
     var examples = new LinkedHashMap<PekkoRelease, String>();
     versions.forEach((module, version) ->
@@ -139,9 +143,21 @@ final class ClassPathCheck {
           "all modules of Pekko must be %s but the class path has %s; %s"
               .formatted(TESTED_PEKKO, found, PEKKO_ADVICE));
     }
+    requireActorClasses(versions);
     return examples.isEmpty() || examples.containsKey(TESTED_PEKKO)
         ? Optional.empty()
         : Optional.of(found);
+  }
+
+  private static void requireActorClasses(SortedMap<String, String> versions) {
+    for (String module : USERS_OF_NEW_ACTOR_CLASSES) {
+      String version = versions.getOrDefault(module, "");
+      if ("1.7.0".equals(versions.get("pekko-actor")) && version.matches("1\\.7\\.[1-9].*")) {
+        throw new RuntimeFailure.Invalid(
+            "%s %s needs pekko-actor 1.7.1 or newer but the class path has 1.7.0; use one version for all modules of Pekko"
+                .formatted(module, version));
+      }
+    }
   }
 
   /**

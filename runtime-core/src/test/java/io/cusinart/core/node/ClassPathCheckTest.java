@@ -86,6 +86,13 @@ final class ClassPathCheckTest {
         .hasMessageContainingAll("must be 1.7.x", "has " + found + ";", "cusinart-bom");
   }
 
+  @Test
+  void actorModuleThatLacksClassesOfALaterPatchVersionIsRefused() {
+    assertThatThrownBy(() -> checkPekko("1.7.0", "1.7.1"))
+        .isInstanceOf(RuntimeFailure.Invalid.class)
+        .hasMessageContaining("pekko-cluster 1.7.1 needs pekko-actor 1.7.1");
+  }
+
   private static URL module(Path directory, String name, String version) throws IOException {
     Path root = directory.resolve(name + "-" + version);
     Files.writeString(
