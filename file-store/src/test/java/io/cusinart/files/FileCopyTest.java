@@ -364,8 +364,9 @@ final class FileCopyTest {
     Files.createSymbolicLink(out.resolve("alias"), Path.of("private"));
     Files.createSymbolicLink(out.resolve("clash"), Path.of("private"));
     Files.createSymbolicLink(out.resolve("loop"), Path.of("loop"));
+    Path linked = Files.createSymbolicLink(local.resolve("linked"), out);
 
-    assertThat(download("store:kept", out).failed()).isEqualTo(2);
+    assertThat(download("store:kept", linked).failed()).isEqualTo(2);
     assertThat(Files.getPosixFilePermissions(out.resolve("private"))).isEqualTo(mode);
     assertThat(out.resolve("alias")).isSymbolicLink().hasContent("private");
     assertThat(local.resolve("real")).hasContent("link");

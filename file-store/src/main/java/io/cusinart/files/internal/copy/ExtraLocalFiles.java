@@ -64,13 +64,16 @@ final class ExtraLocalFiles implements ExtraFiles {
     }
   }
 
-  /** Returns what all paths of a file have in common; the path itself for a broken link. */
+  /** Returns what all paths of a file have in common; its folder and name for a broken link. */
   private static Object identityOf(Path file) {
     try {
       Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
       return key == null ? file.toRealPath() : key;
     } catch (IOException _) {
-      return file.normalize();
+      Path folder = file.toAbsolutePath().getParent();
+      return folder == null
+          ? file
+          : List.of(identityOf(folder), String.valueOf(file.getFileName()));
     }
   }
 
