@@ -48,7 +48,7 @@ ask_for_home() { # COMMAND
 
 # Calls `VISITOR PROGRAM HOME` for each possible home of a Java, until a call succeeds.
 visit_javas() { # VISITOR PROGRAM
-  local each user=${HOME:-}
+  local each user=${HOME:-} brew=${HOMEBREW_PREFIX:-/opt/homebrew}
   for each in "${JAVA_HOME:-}" "${CUSINART_JDK:-}" "$(home_of "$2")" \
     /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* "$user"/{.sdkman/candidates/java,.jdks}/* \
     {/Library,"$user"/Library}/Java/JavaVirtualMachines/*/Contents/Home; do
@@ -60,7 +60,7 @@ visit_javas() { # VISITOR PROGRAM
   done
   # What is installed, but not selected. The home may be inside a bundle of macOS or Homebrew.
   for each in "${JAVA_HOME:-}" "${CUSINART_JDK:-}" \
-    {"${HOMEBREW_PREFIX:-/opt/homebrew}",/usr/local,/home/linuxbrew/.linuxbrew}/opt/openjdk{@*,} \
+    {"$brew",/usr/local,/home/linuxbrew/.linuxbrew}/opt/openjdk{@*,} \
     "${ASDF_DATA_DIR:-$user/.asdf}"/installs/java/* "${JENV_ROOT:-$user/.jenv}"/versions/* \
     "${MISE_DATA_DIR:-${XDG_DATA_HOME:-$user/.local/share}/mise}"/installs/java/* \
     "${SDKMAN_DIR:-/usr/local/sdkman}"/candidates/java/* /usr/lib64/jvm/*; do
