@@ -91,11 +91,13 @@
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
 
     <!-- What the JVMs of tests need to be quiet on JDK 25 -->
-    <test.jvm.args>${test.leak.detection} ${test.jvm.memory} ${test.jvm.pages} ${test.jvm.tmpdir} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <test.jvm.args>${test.leak.detection} ${test.jvm.memory} ${test.jvm.pages} ${test.jvm.tmpdir} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm.final-fields}</test.jvm.args>
     <!-- With the default sizes, loading and compiling classes causes full collections of up to a second. -->
     <test.jvm.memory>-XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m</test.jvm.memory>
     <!-- Set by the profile huge-pages. -->
     <test.jvm.pages/>
+    <!-- Set by the profile final-fields. -->
+    <test.jvm.final-fields/>
     <!-- Set by the profile linked-tmpdir. -->
     <test.jvm.tmpdir/>
     <!-- Options for the leak detector of Netty, in the module whose tests ask it. -->
@@ -707,6 +709,16 @@
       <properties>
         <test.jvm.pages>-XX:+UseTransparentHugePages</test.jvm.pages>
         <compiler.jvm.pages>-XX:+UseTransparentHugePages</compiler.jvm.pages>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Deserialization sets final fields, for which JDK 26 prints a warning. -->
+      <id>final-fields</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <test.jvm.final-fields>--illegal-final-field-mutation=allow</test.jvm.final-fields>
       </properties>
     </profile>
     <profile>

@@ -74,11 +74,15 @@ public record JavaCommand(
         List.of(),
         List.of(),
         System.getProperty("java.class.path", ""),
-        Path.of(System.getProperty("java.home", ""), "bin", "java"),
+        ownJava(),
         null,
         Map.of(),
         mainClass,
         true);
+  }
+
+  private static Path ownJava() {
+    return Path.of(System.getProperty("java.home", ""), "bin", "java");
   }
 
   /** Returns this command with other arguments. */
@@ -190,6 +194,13 @@ public record JavaCommand(
               Locale.ROOT, "-D%s=%d", ParentWatch.PARENT_PID, ProcessHandle.current().pid()));
     }
     words.addAll(UTF_8_OUTPUT);
+    // Java 26 warns when deserialization sets a final field. Another launcher may refuse the
+    // option.
+    if (jvmArgs.containsAll(QUICK_JVM_ARGS)
+        && java.equals(ownJava())
+        && Runtime.version().feature() >= 26) {
+      words.add("--illegal-final-field-mutation=allow");
+    }
     words.addAll(jvmArgs);
     words.addAll(List.of("-cp", classPath, mainClass));
     words.addAll(args);
