@@ -49,10 +49,14 @@
     <!-- The Automatic-Module-Name of a module that programs depend on. -->
     <module.name/>
 
+    <!-- The command has a later Pekko than the libraries; docs/upgrading-pekko.md gives the reason. -->
+    <pekko.command.version>1.7.1</pekko.command.version>
+    <pekko.modules.version>${pekko.version}</pekko.modules.version>
+
     <!-- Run-time libraries beside those of the BOM -->
     <micrometer.version>1.18.0</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -87,11 +91,15 @@
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
 
     <!-- What the JVMs of tests need to be quiet on JDK 25 -->
-    <test.jvm.args>${test.leak.detection} ${test.jvm.memory} ${test.jvm.pages} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <test.jvm.args>${test.leak.detection} ${test.jvm.memory} ${test.jvm.pages} ${test.jvm.tmpdir} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.jvm.final-fields}</test.jvm.args>
     <!-- With the default sizes, loading and compiling classes causes full collections of up to a second. -->
     <test.jvm.memory>-XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m</test.jvm.memory>
     <!-- Set by the profile huge-pages. -->
     <test.jvm.pages/>
+    <!-- Set by the profile final-fields. -->
+    <test.jvm.final-fields/>
+    <!-- Set by the profile linked-tmpdir. -->
+    <test.jvm.tmpdir/>
     <!-- Options for the leak detector of Netty, in the module whose tests ask it. -->
     <test.leak.detection/>
     <!-- JVMs for the unit tests of a module, side by side. -->
@@ -134,11 +142,77 @@
         <artifactId>peers-common</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <!-- The modules of Pekko that a node uses, in a version that needs no BOM. -->
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-actor_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-actor-typed_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-sharding_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-tools_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-coordination_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-pki_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-protobuf-v3_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-remote_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-serialization-jackson_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-slf4j_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-stream_2.13</artifactId>
+        <version>${pekko.modules.version}</version>
+      </dependency>
       <!-- Without LMDB and its native bindings: durable state has a journal of its own. -->
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-cluster-typed_2.13</artifactId>
-        <version>${pekko.version}</version>
+        <version>${pekko.modules.version}</version>
         <exclusions>
           <exclusion>
             <groupId>org.lmdbjava</groupId>
@@ -149,7 +223,7 @@
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-distributed-data_2.13</artifactId>
-        <version>${pekko.version}</version>
+        <version>${pekko.modules.version}</version>
         <exclusions>
           <exclusion>
             <groupId>org.lmdbjava</groupId>
@@ -160,7 +234,7 @@
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-cluster-sharding-typed_2.13</artifactId>
-        <version>${pekko.version}</version>
+        <version>${pekko.modules.version}</version>
         <exclusions>
           <exclusion>
             <groupId>org.lmdbjava</groupId>
@@ -462,7 +536,7 @@
                     <exclude>log4j:*</exclude>
                     <exclude>org.lz4:*</exclude>
                     <exclude>at.yawk.lz4:lz4-java:[,1.11.4)</exclude>
-                    <exclude>ch.qos.logback:*:[,1.5.37)</exclude>
+                    <exclude>ch.qos.logback:*:[,1.6.3)</exclude>
                     <exclude>com.esotericsoftware:kryo:[,5.6.2)</exclude>
                     <exclude>com.fasterxml.jackson.core:jackson-core:[,2.22.4)</exclude>
                     <exclude>com.fasterxml.jackson.core:jackson-databind:[,2.22.4)</exclude>
@@ -638,6 +712,28 @@
       </properties>
     </profile>
     <profile>
+      <!-- Deserialization sets final fields, for which JDK 26 prints a warning. -->
+      <id>final-fields</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <test.jvm.final-fields>--illegal-final-field-mutation=allow</test.jvm.final-fields>
+      </properties>
+    </profile>
+    <profile>
+      <!-- On macOS, the temporary directory is behind a symbolic link. This gives Linux the same. -->
+      <id>linked-tmpdir</id>
+      <activation>
+        <file>
+          <exists>/proc/self/root/tmp</exists>
+        </file>
+      </activation>
+      <properties>
+        <test.jvm.tmpdir>-Djava.io.tmpdir=/proc/self/root/tmp</test.jvm.tmpdir>
+      </properties>
+    </profile>
+    <profile>
       <!-- Also the tests with the tag slow, and all seeds. .ci/run uses it. -->
       <id>slow</id>
       <properties>
@@ -658,6 +754,8 @@
         <cusinart.test.seed>${maven.build.timestamp}</cusinart.test.seed>
         <compiler.test.checks>${compiler.checks}</compiler.test.checks>
         <errorprone.selection/>
+        <!-- Some long tests pass paths to processes with another root or without /proc. -->
+        <test.jvm.tmpdir/>
         <long.runs>${maven.multiModuleProjectDirectory}/target/long-runs-${maven.build.timestamp}.txt</long.runs>
       </properties>
     </profile>
