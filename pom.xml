@@ -41,7 +41,7 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- Error Prone needs exports that Maven's own JVM lacks, unless it is started as in .ci/functions.sh. -->
+    <!-- Error Prone needs exports that Maven's own JVM lacks. -->
     <maven.compiler.fork>true</maven.compiler.fork>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
@@ -104,8 +104,12 @@
     <test.leak.detection/>
     <!-- JVMs for the unit tests of a module, side by side. -->
     <test.forks>1</test.forks>
+    <!-- Each module belongs to one part of .ci/run, which skips the tests of the other parts. -->
+    <skip.core.tests>false</skip.core.tests>
+    <skip.libraries.tests>false</skip.libraries.tests>
+    <skip.commands.tests>false</skip.commands.tests>
     <!-- -DskipTests skips those of both kinds. -->
-    <skipTests>false</skipTests>
+    <skipTests>${skip.libraries.tests}</skipTests>
     <long.runs/>
     <!-- Surefire and Failsafe would add an engine for TestNG, which only the Reactive Streams TCK brings. -->
     <testNGArtifactName>none:none</testNGArtifactName>
@@ -117,13 +121,11 @@
     <cusinart.test.seed>1</cusinart.test.seed>
     <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
     <excluded.test.groups>long,slow</excluded.test.groups>
+    <excluded.unit.test.groups>${excluded.test.groups}</excluded.unit.test.groups>
     <!-- What the profile long-only runs. A scaled test is in every build, and makes more runs with -Plong. -->
     <long.test.groups>long,scaled</long.test.groups>
     <!-- The output of a test class goes to a file beside its report. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <!-- Maven prints failures and the totals of each module, but no line for each test class. -->
-    <surefire.printSummary>false</surefire.printSummary>
-    <failsafe.printSummary>false</failsafe.printSummary>
     <!-- True if the tests with the tag slow run. -->
     <slow.tests>false</slow.tests>
     <!-- True in modules that have tests of this kind: a JVM that dies early must not pass for none. -->
@@ -475,7 +477,7 @@
             <test.long-runs>${long.runs}</test.long-runs>
             <test.aot-caches>${test.aot-caches}</test.aot-caches>
           </systemPropertyVariables>
-          <excludedGroups>${excluded.test.groups}</excludedGroups>
+          <excludedGroups>${excluded.unit.test.groups}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -649,6 +651,36 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- In a module without tests, both plugins would report that they have nothing to run. -->
+      <id>no-tests</id>
+      <activation>
+        <file>
+          <missing>${basedir}/src/test/java</missing>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Compiles without static analysis: for the launcher, and while one tries things. -->
       <id>quick</id>

@@ -16,6 +16,7 @@
     <pekko.modules.version>${pekko.command.version}</pekko.modules.version>
     <integration.tests.required>true</integration.tests.required>
     <test.forks>2</test.forks>
+    <skipTests>${skip.commands.tests}</skipTests>
   </properties>
 
   <dependencies>

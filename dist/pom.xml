@@ -16,6 +16,7 @@
   <properties>
     <pekko.modules.version>${pekko.command.version}</pekko.modules.version>
     <integration.tests.required>true</integration.tests.required>
+    <skipTests>${skip.commands.tests}</skipTests>
   </properties>
 
   <dependencies>

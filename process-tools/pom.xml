@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>io.cusinart.testkit.process</module.name>
+    <skipTests>${skip.core.tests}</skipTests>
   </properties>
 
   <dependencies>

@@ -17,6 +17,7 @@
     <test.forks>3</test.forks>
     <!-- Looks at every buffer, while a test with the extension NoLeaks runs. -->
     <test.leak.detection>-Dio.netty.leakDetection.samplingInterval=1 -Dio.netty.leakDetection.level=disabled</test.leak.detection>
+    <skipTests>${skip.core.tests}</skipTests>
   </properties>
 
   <dependencies>

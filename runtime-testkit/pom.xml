@@ -16,6 +16,7 @@
     <module.name>io.cusinart.testkit</module.name>
     <integration.tests.required>${slow.tests}</integration.tests.required>
     <test.forks>2</test.forks>
+    <skipTests>${skip.core.tests}</skipTests>
   </properties>
 
   <dependencies>

@@ -20,7 +20,8 @@ jobs:
       matrix:
         part: >-
           ${{ fromJSON(github.event_name == 'schedule'
-          && '["core", "runtime", "faults", "shards", "stores", "commands", "archive", "deployment", "benchmarks", "recipes"]' || '[""]') }}
+          && '["core", "runtime", "faults", "shards", "stores", "commands", "archive", "deployment", "benchmarks", "recipes"]'
+          || '["analysis", "core", "libraries", "commands"]') }}
     steps:
       - uses: actions/checkout@v4
         with:
