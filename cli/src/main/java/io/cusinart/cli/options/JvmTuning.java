@@ -10,6 +10,15 @@ import java.util.regex.Pattern;
  */
 public final class JvmTuning {
 
+  /** Makes objects smaller (JEP 519). The AOT cache of nodes needs this option. */
+  public static final String COMPACT_HEADERS = "-XX:+UseCompactObjectHeaders";
+
+  /** Options that determine the object headers, as the user's own cache of classes does. */
+  private static final Pattern OWN_HEADERS =
+      Pattern.compile(
+          "(-XX:AOT(Cache|Mode|Configuration)|-Xshare:|-XX:SharedArchiveFile).*"
+              + "|-XX:-Use(CompactObjectHeaders|CompressedClassPointers)");
+
   private static final List<String> COMMON =
       List.of(
           // The profiles in an AOT cache are those of a start, and would mislead the compiler.
@@ -26,6 +35,8 @@ public final class JvmTuning {
           "-XX:CompileCommand=quiet",
           "-XX:CompileCommand=CompileThresholdScaling,io.cusinart.core.*::*,0.15",
           "-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.15",
+          // The patterns of the start stay interpreted, and so out of the type profiles of tasks.
+          "-XX:CompileCommand=CompileThresholdScaling,java.util.regex.*::*,10.0",
           // Relocation would make most pages of the AOT cache private to each node.
           "-XX:ArchiveRelocationMode=0");
 
@@ -67,11 +78,19 @@ public final class JvmTuning {
     var options = new ArrayList<>(permissions());
     options.addAll(COMMON);
     options.addAll(NODE);
+    if (allowsCompactHeaders(others)) {
+      options.add(COMPACT_HEADERS);
+    }
     if (arguments.stream().noneMatch(each -> each.startsWith("--service"))
         && others.stream().noneMatch(INITIAL_HEAP.asMatchPredicate())) {
       options.add("-Xms48m");
     }
     return List.copyOf(options);
+  }
+
+  /** Tests if a node with these options gets compact object headers, and may use the AOT cache. */
+  public static boolean allowsCompactHeaders(List<String> options) {
+    return options.stream().noneMatch(OWN_HEADERS.asMatchPredicate());
   }
 
   /** Returns the options of a program that runs on a worker's machine. */

@@ -27,10 +27,6 @@ import java.util.stream.Stream;
  */
 public final class NodeProcessCommands implements NodeCommandFactory {
 
-  /** Options that the JVM refuses together with the launcher's AOT cache. */
-  private static final Pattern CLASS_CACHE =
-      Pattern.compile("(-XX:AOT(Cache|Mode|Configuration)|-Xshare:|-XX:SharedArchiveFile).*");
-
   private static final Duration RESTART_FORM_AFTER = Duration.ofSeconds(10);
 
   private final List<String> moreJvmArgs;
@@ -140,8 +136,8 @@ public final class NodeProcessCommands implements NodeCommandFactory {
             .plusJvmArgs(JvmTuning.forNode(options, moreArgs))
             // Keeps machine code for one CPU model out of AOT caches; see the launcher.
             .plusJvmArgs("-XX:-AOTAdapterCaching");
-    boolean ownCache = jvmArgs.stream().anyMatch(CLASS_CACHE.asMatchPredicate());
-    return (ownCache || CollectorPolicy.needsFullPointers(options) ? plain : plain.withAotCache())
+    boolean cached = JvmTuning.allowsCompactHeaders(options) && !CollectorPolicy.needsFullPointers(options);
+    return (cached ? plain.withAotCache() : plain)
         .plusJvmArgs(
             restart
                 ? List.of(
