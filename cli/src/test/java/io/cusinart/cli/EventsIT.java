@@ -8,6 +8,8 @@ import io.cusinart.cli.up.ClusterFile;
 import io.cusinart.cli.up.LocalClusterSettings;
 import io.cusinart.cli.up.LocalClusterSupervisor;
 import io.cusinart.cli.up.NodeProcessCommands;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessGroup;
@@ -102,6 +104,21 @@ final class EventsIT extends CommandFixture {
               "the log of another node",
               TIMEOUT);
       awaitReady(directory, 1);
+    }
+  }
+
+  @Test
+  void failuresOutlastRoutineEventsWhoseLossIsReportedOnce() {
+    try (Cusinart node = Cusinart.start(NodeSettings.defaults())) {
+      for (int i = 0; i < 3_000; i++) {
+        String state = i % 6 == 0 ? "failed" : "finished";
+        node.services().recordEvent("program", "Job-" + i + "@node of ada: " + state);
+      }
+
+      assertThat(run("events", "--at", node.self().address())).as(err).isZero();
+      assertThat(out.lines().filter(each -> each.endsWith("ada: failed"))).hasSize(500);
+      assertThat(out).contains("Job-2999@");
+      assertThat(err).containsOnlyOnce("events are no longer available");
     }
   }
 

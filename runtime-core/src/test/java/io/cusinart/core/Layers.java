@@ -32,7 +32,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("internal.faults", "internal.resumption"),
           Set.of("balancing", "internal.leases", "internal.placement"),
           Set.of("events", "peers", "probes"),
-          Set.of("health"),
+          Set.of("health", "internal.events"),
           Set.of("facts", "internal.heartbeats", "internal.admin"),
           Set.of("membership", "internal.context", "internal.exceptions", "internal.ssh"),
           Set.of("serialization", "storage", "transport", "artery", "internal.monitoring"),

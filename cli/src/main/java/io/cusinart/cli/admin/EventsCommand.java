@@ -55,6 +55,7 @@ public final class EventsCommand implements Callable<Integer> {
 
   private String logId = "";
   private long lastSequence;
+  private long unreportedLost;
   private long lastReplyNanos = System.nanoTime();
   private String lastError = "";
   private long lastMillis = Long.MIN_VALUE;
@@ -109,7 +110,8 @@ public final class EventsCommand implements Callable<Integer> {
   /** Prints the next page of events. Returns whether there may be more. */
   private boolean showNextPage(OperatorClient client, Duration wait)
       throws JsonProcessingException {
-    Events events = client.events(lastSequence, wait);
+    // Each page may have gaps. They are reported together, as soon as the last page was read.
+    Events events = client.events(lastSequence, unreportedLost > 0 ? Duration.ZERO : wait);
     EventPage page = events.page();
     if (!page.log().equals(logId) && !logId.isEmpty()) {
       printNotice("now showing the events recorded by %s".formatted(events.node()));
@@ -121,14 +123,16 @@ public final class EventsCommand implements Callable<Integer> {
       return true;
     }
     logId = page.log();
-    if (page.lost() > 0) {
+    unreportedLost += page.lost();
+    if (unreportedLost > 0 && page.events().isEmpty()) {
       printNotice(
           String.format(
               Locale.ROOT,
-              "%d events are no longer available: %s keeps the last %,d",
-              page.lost(),
+              "%d events are no longer available: %s keeps %,d, and drops routine ones first",
+              unreportedLost,
               events.node(),
               EventLog.MAX_EVENTS));
+      unreportedLost = 0;
     }
     for (Event each : page.events()) {
       lastSequence = each.sequence();

@@ -24,7 +24,6 @@ final class ClusterState {
   static final int MAX_BARS = 20_000;
   static final int MAX_EXCEPTIONAL_BARS = 2_000;
   private static final int MAX_SAMPLES = 600;
-  private static final int MAX_EVENTS = 100;
   private static final Set<String> MEMBERSHIP_EVENTS = Set.of("joined", "back", "left", "removed");
 
   /** Sorts node-2 before node-10. */
@@ -41,7 +40,7 @@ final class ClusterState {
   private final History<Bar> exceptional = new History<>(MAX_EXCEPTIONAL_BARS);
   private final History<Overview.Sample> samples = new History<>(MAX_SAMPLES);
   private final Map<String, Overview.Topic> topics = new HashMap<>();
-  private History<Event> events = new History<>(MAX_EVENTS);
+  private ShownEvents events = new ShownEvents();
   private String eventLog = "";
   private long eventsVersion;
   private OperatorReply.Status status = new OperatorReply.Status("", "", "", List.of());
@@ -187,13 +186,16 @@ final class ClusterState {
   synchronized void eventsReceived(EventPage page, long after) {
     if (!page.log().equals(eventLog)) {
       eventLog = page.log();
-      events = new History<>(MAX_EVENTS);
+      events = new ShownEvents();
       eventsVersion++;
       if (after != 0) {
         return;
       }
     }
-    page.events().forEach(events::add);
+    for (Event each : page.events()) {
+      NodeRow node = nodes.get(each.node());
+      events.add(each, node == null || !node.worker());
+    }
     eventsVersion += page.events().size();
   }
 

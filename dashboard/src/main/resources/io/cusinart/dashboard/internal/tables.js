@@ -167,7 +167,7 @@ export function exceptionalTasks(bars) {
 }
 
 export function events(list) {
-  const alarming = ["suspected", "down", "removed", "gc-pause"];
+  const alarming = ["suspected", "down", "removed", "crashed", "gc-pause"];
   return limitedTable([
     ["Time", (event) => clock(event.wallMillis)],
     ["Kind", (event) => element("span", { class: alarming.includes(event.kind) ? "bad" : "" }, event.kind)],

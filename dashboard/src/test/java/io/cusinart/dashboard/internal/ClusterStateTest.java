@@ -118,6 +118,19 @@ final class ClusterStateTest {
   }
 
   @Test
+  void eventsOfClientsDoNotDisplaceAFailure() {
+    var failure = new Event(1, 0, "down", "a", "");
+    state.eventsReceived(new EventPage("log", 0, List.of(failure)), 0);
+    for (int i = 2; i <= 500; i++) {
+      var joined = new Event(i, 0, "joined", "client-" + i, "");
+      state.eventsReceived(new EventPage("log", 0, List.of(joined)), state.lastEvent());
+    }
+
+    assertThat(state.overview("").changes().events()).hasSize(200).endsWith(failure);
+    assertThat(state.lastEvent()).isEqualTo(500);
+  }
+
+  @Test
   void aSingleReplyDoesNotDivideAnOutage() {
     reply("first", 0, List.of());
     state.timelineFailed("a", noReply);

@@ -1,23 +1,29 @@
 package io.cusinart.core.events;
 
+import io.cusinart.core.internal.events.EventBuffer;
+import io.cusinart.core.internal.events.EventGroups;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
- * The last {@value #MAX_EVENTS} events that this node has observed since its process started.
- * Thread-safe; writers never wait for readers.
+ * Up to {@value #MAX_EVENTS} events that this node has observed, selected by an {@link
+ * EventBuffer}. Thread-safe; writers never wait for readers.
  */
 public final class EventLog {
 
   /** The number of events that are kept. */
   public static final int MAX_EVENTS = 1_000;
+
+  /** The number of latest events that are kept even if they are routine. */
+  static final int LATEST_EVENTS = 200;
 
   /**
    * The number of events in a page. With texts of the maximum length they still fit into one
@@ -30,7 +36,9 @@ public final class EventLog {
 
   private final String id;
   private final InstantSource clock;
-  private final Deque<Event> events = new ArrayDeque<>();
+  private final Optional<EventFile> file;
+  private final EventBuffer<GroupedEvent> events =
+      new EventBuffer<>(MAX_EVENTS, LATEST_EVENTS, GroupedEvent::group);
   private CompletableFuture<Void> next = new CompletableFuture<>();
   private long sequence;
 
@@ -40,25 +48,83 @@ public final class EventLog {
    * @param id identifies this run of the node
    */
   public EventLog(String id, InstantSource clock) {
+    this(id, clock, Optional.empty());
+  }
+
+  private EventLog(String id, InstantSource clock, Optional<EventFile> file) {
     this.id = id;
     this.clock = clock;
+    this.file = file;
+  }
+
+  /**
+   * Opens the log in a node's data directory. It begins with the events of earlier processes, under
+   * new numbers, and must be closed. Blocks.
+   */
+  public static EventLog open(String id, InstantSource clock, String node, Path directory) {
+    var file = new EventFile(directory);
+    var log = new EventLog(id, clock, Optional.of(file));
+    file.read().ifPresent(earlier -> log.restore(node, earlier));
+    return log;
+  }
+
+  private void restore(String node, EventFile.Contents earlier) {
+    for (GroupedEvent each : earlier.events()) {
+      Event event = each.event();
+      store(
+          new EventDetails(event.kind(), event.node(), event.text()),
+          event.wallMillis(),
+          each.group());
+    }
+    if (!earlier.closed()) {
+      String text =
+          " starts again, and its previous process has recorded no orderly stop; see its log";
+      add(List.of(new EventDetails("crashed", node, node + text)));
+    }
+  }
+
+  private synchronized void store(EventDetails details, long millis, String group) {
+    sequence++;
+    // A truncated text may end in half a surrogate pair, which CBOR cannot encode.
+    var text = new String(details.text().getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+    var event = new Event(sequence, millis, details.kind(), details.node(), text);
+    events.add(new GroupedEvent(event, group));
+  }
+
+  private synchronized List<GroupedEvent> snapshot() {
+    return events.toList();
+  }
+
+  /** Saves the events if the log has a directory. Blocks for up to two seconds. Idempotent. */
+  public void close() {
+    file.ifPresent(each -> each.close(snapshot()));
   }
 
   /** Appends events with the current time. */
   public void add(List<EventDetails> details) {
+    add(details, _ -> false);
+  }
+
+  /**
+   * Appends events of the membership with the current time.
+   *
+   * @param isClient tests the name of a node
+   */
+  public void add(List<EventDetails> details, Predicate<String> isClient) {
     if (!details.isEmpty()) {
       // Completes the futures of waiting readers outside the lock, because their callbacks may take
       // long.
-      append(details).completeAsync(() -> null);
+      append(details, isClient).completeAsync(() -> null);
     }
   }
 
-  private synchronized CompletableFuture<Void> append(List<EventDetails> details) {
+  private synchronized CompletableFuture<Void> append(
+      List<EventDetails> details, Predicate<String> isClient) {
     for (EventDetails each : details) {
-      sequence++;
-      events.addLast(new Event(sequence, clock.millis(), each.kind(), each.node(), each.text()));
-      if (events.size() > MAX_EVENTS) {
-        events.removeFirst();
+      String group = EventGroups.of(each.kind(), each.text(), isClient.test(each.node()));
+      store(each, clock.millis(), group);
+      if (!group.equals(EventGroups.ROUTINE)) {
+        file.ifPresent(copy -> copy.writeSoon(this::snapshot));
       }
     }
     CompletableFuture<Void> awaited = next;
@@ -73,13 +139,13 @@ public final class EventLog {
    */
   public synchronized EventPage after(long number) {
     long from = number > sequence ? 0 : Math.max(0, number);
-    long lost = Math.max(0, sequence - events.size() - from);
-    var found = new ArrayList<Event>();
-    for (Event each : events) {
-      if (each.sequence() > from && found.size() < MAX_PAGE_SIZE) {
-        found.add(each);
-      }
-    }
+    List<Event> found =
+        snapshot().stream()
+            .map(GroupedEvent::event)
+            .filter(each -> each.sequence() > from)
+            .limit(MAX_PAGE_SIZE)
+            .toList();
+    long lost = found.isEmpty() ? 0 : found.getLast().sequence() - from - found.size();
     return new EventPage(id, lost, found);
   }
 

@@ -22,14 +22,16 @@ public final class MembershipDiff {
    */
   static final int MAX_NAMES = 10_000;
 
+  private record Latest(long incarnation, boolean worker) {}
+
   private Map<Long, NodeInfo> last = Map.of();
 
-  private final Map<String, Long> incarnations =
+  private final Map<String, Latest> incarnations =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Latest> eldest) {
           return size() > MAX_NAMES;
         }
       };
@@ -63,6 +65,12 @@ public final class MembershipDiff {
     last = Map.of();
   }
 
+  /** Tests if the latest node of this name, which may have left, is known to be a client. */
+  public boolean isClient(String name) {
+    Latest latest = incarnations.get(name);
+    return latest != null && !latest.worker();
+  }
+
   private static EventDetails departure(NodeInfo node) {
     return node.state() == NodeState.DRAINING
         ? of("left", node, "left the cluster")
@@ -82,11 +90,15 @@ public final class MembershipDiff {
       LongFunction<String> whySuspected,
       List<EventDetails> found) {
     if (before == null) {
-      Long earlier = incarnations.put(node.id().value(), node.incarnation());
+      Latest earlier =
+          incarnations.put(node.id().value(), new Latest(node.incarnation(), node.worker()));
       found.add(
-          earlier == null || earlier == node.incarnation()
+          earlier == null || earlier.incarnation() == node.incarnation()
               ? of("joined", node, node.worker() ? "joined" : "joined as a client")
-              : of("back", node, "is back as a new incarnation, after %016x".formatted(earlier)));
+              : of(
+                  "back",
+                  node,
+                  "is back as a new incarnation, after %016x".formatted(earlier.incarnation())));
     }
     NodeState stateBefore = before == null ? NodeState.JOINING : before.state();
     if (stateBefore != node.state()) {

@@ -87,7 +87,11 @@ final class NodeDiagnostics implements AutoCloseable {
     NodeSettings settings = live.now();
     this.node = settings.name().value();
     this.watchdog = new NodeWatchdog(node);
-    this.events = new EventLog(Long.toHexString(ThreadLocalRandom.current().nextLong()), clock);
+    String logId = Long.toHexString(ThreadLocalRandom.current().nextLong());
+    this.events =
+        data.isPresent()
+            ? EventLog.open(logId, clock, node, data.get().path())
+            : new EventLog(logId, clock);
     this.checks = new NodeHealthChecks(clock, outsideReason);
     var others = new PeerHealthReports();
     this.runner =
@@ -106,6 +110,7 @@ final class NodeDiagnostics implements AutoCloseable {
       this.probeServer = startProbeServer(settings.kernel().health().http());
     } catch (RuntimeException failed) {
       runner.close();
+      events.close();
       throw failed;
     }
     this.metrics =
@@ -233,7 +238,8 @@ final class NodeDiagnostics implements AutoCloseable {
       synchronized (membershipDiff) {
         events.add(
             membershipDiff.update(
-                list, incarnation -> describeSuspicions(nodes.suspicionsOf(incarnation))));
+                list, incarnation -> describeSuspicions(nodes.suspicionsOf(incarnation))),
+            membershipDiff::isClient);
       }
     }
   }
@@ -280,5 +286,6 @@ final class NodeDiagnostics implements AutoCloseable {
     metrics.close();
     probeServer.ifPresent(HealthServer::close);
     runner.close();
+    events.close();
   }
 }
