@@ -72,6 +72,7 @@ final class RestartingCluster {
     boolean curable = true;
     boolean supervised = true;
     boolean refusing;
+    boolean buildInUse;
     int tasks;
     int runningTasks;
     int restarts;
@@ -185,6 +186,11 @@ final class RestartingCluster {
     @Override
     public Set<String> publishedServices() {
       return published;
+    }
+
+    @Override
+    public boolean hasBuildInUse() {
+      return buildInUse;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.cusinart.core.node;
 
 import io.cusinart.core.execution.WorkerPools;
+import io.cusinart.core.internal.programs.WorkerSupport;
 import io.cusinart.core.internal.restarts.RestartableWorker;
 import io.cusinart.core.services.HealthIssue;
 import java.util.List;
@@ -36,6 +37,15 @@ record RunningWorker(
   @Override
   public long countEndedTasks() {
     return pools().map(each -> each.load().completed()).orElse(0L);
+  }
+
+  @Override
+  public boolean hasBuildInUse() {
+    return state
+        .services()
+        .find(WorkerSupport.class)
+        .filter(each -> each.builds().remains().hasBuildInUse())
+        .isPresent();
   }
 
   @Override

@@ -121,7 +121,7 @@ public final class BuildSelector {
       CompletableFuture<BuildChoice> pending = choiceOf(key);
       BuildChoice choice = await(pending, body);
       LoadedBuild build = choice.build();
-      if (build == null || build.tryAcquire()) {
+      if (build == null || build.tryAcquireForTask()) {
         return choice;
       }
       choices.remove(key, pending);

@@ -24,6 +24,9 @@ public final class LoadedBuild implements TaskScope.Build {
 
   private static final int MAX_CAUSES = 20;
 
+  /** A build is loaded when its program connects, which often sends a task within this time. */
+  private static final long FIRST_TASK_NANOS = 5_000_000_000L;
+
   private final long program;
   private final String id;
   private final List<CodeFile> files;
@@ -41,6 +44,7 @@ public final class LoadedBuild implements TaskScope.Build {
   private final BooleanSupplier unloaded = unused::isDone;
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
   private volatile boolean interrupted;
+  private volatile boolean usedByTask;
   private volatile long lastUsedNanos;
 
   LoadedBuild(
@@ -143,6 +147,19 @@ public final class LoadedBuild implements TaskScope.Build {
   /** Begins a use of the build. Returns false if it was retired. */
   public boolean tryAcquire() {
     return !retired.get() && references.getAndUpdate(now -> now == 0 ? 0 : now + 1) > 0;
+  }
+
+  /** Like {@link #tryAcquire}, for a task. */
+  boolean tryAcquireForTask() {
+    if (!usedByTask) {
+      usedByTask = true;
+    }
+    return tryAcquire();
+  }
+
+  /** Tests if the program still runs, and has sent a task or has just connected. */
+  boolean isInUse() {
+    return !isRetired() && (usedByTask || idleNanos() < FIRST_TASK_NANOS);
   }
 
   @Override

@@ -38,9 +38,12 @@ final class NativeLibraries {
       Path file = Path.of(path).toRealPath();
       // The JVM releases a file some time after its loader is collected, so the entry stays.
       OWNERS.keySet().removeIf(Files::notExists);
-      return OWNERS.computeIfAbsent(file, _ -> new WeakReference<>(loader)).refersTo(loader)
-          ? path
-          : loader.resources().copyOf(file).toString();
+      String own =
+          OWNERS.computeIfAbsent(file, _ -> new WeakReference<>(loader)).refersTo(loader)
+              ? path
+              : loader.resources().copyOf(file).toString();
+      loader.resources().libraries().addFile(Path.of(own));
+      return own;
     } catch (IOException | IllegalArgumentException _) {
       // The JVM reports why it cannot load the file.
       return path;

@@ -89,6 +89,8 @@ public final class ProgramCalls {
 
   /** Returns the path from which the caller can load a native library. */
   public static String nativeLibrary(String path) {
-    return NativeLibraries.pathFor(loaderOf(STACK.getCallerClass()), path);
+    Class<?> caller = STACK.getCallerClass();
+    loaderOf(caller).resources().libraries().addCaller(caller);
+    return NativeLibraries.pathFor(loaderOf(caller), path);
   }
 }

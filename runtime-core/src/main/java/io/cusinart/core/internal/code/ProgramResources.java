@@ -44,6 +44,11 @@ final class ProgramResources {
   private int pruneAt = MIN_PRUNED_SIZE;
 
   private final OpenListings listings = new OpenListings();
+  private final BuildLibraries libraries = new BuildLibraries();
+
+  BuildLibraries libraries() {
+    return libraries;
+  }
 
   OpenListings listings() {
     return listings;
@@ -139,6 +144,8 @@ final class ProgramResources {
 
   /** Deletes the temporary files, and those that were to be deleted when the JVM exits. */
   synchronized void deleteFiles() {
+    libraries.addMappedIn(
+        Stream.concat(deletedOnExit.stream(), temporary.stream().map(Path::toFile)).toList());
     deletedOnExit.reversed().forEach(File::delete);
     deletedOnExit.clear();
     temporary.stream()

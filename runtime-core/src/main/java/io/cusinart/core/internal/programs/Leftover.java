@@ -22,7 +22,11 @@ record Leftover(Kind kind, long program, String source, long count) {
     STUCK_TASKS,
     /** Other threads of builds that were unloaded. */
     THREADS,
-    DESCRIPTORS
+    DESCRIPTORS,
+    /** Temporary copies of native libraries that stay loaded after their builds. */
+    NATIVE_LIBRARIES,
+    /** Threads that native libraries have started for themselves. */
+    LIBRARY_THREADS
   }
 
   /** Adds up the leftovers that differ only in their counts. The largest result is the first. */

@@ -1,7 +1,9 @@
 package io.cusinart.core.internal.programs;
 
 import io.cusinart.core.internal.programs.Leftover.Kind;
+import io.cusinart.core.internal.restarts.RestartService;
 import io.cusinart.core.services.HealthIssue;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +70,45 @@ record LeftoverIssues(String node, LongFunction<String> names) {
     return leak.usedUp() ? HealthIssue.needsRestart(CHECK, text) : HealthIssue.warns(CHECK, text);
   }
 
+  /** Names no program, because a correct one cannot unload a library. */
+  HealthIssue ofLibraries(LibraryUsage usage) {
+    var parts = new ArrayList<String>();
+    usage
+        .findLargest()
+        .ifPresent(largest -> {
+          long others = usage.bytes() - largest.getValue();
+          parts.add(
+              "%s of %s%s (limit %s)"
+                  .formatted(
+                      sizeOf(largest.getValue()),
+                      tailOf(largest.getKey(), MAX_TARGET_CHARS),
+                      others == 0 ? "" : " and " + sizeOf(others) + " of others",
+                      sizeOf(usage.limitBytes())));
+        });
+    if (!usage.threads().isEmpty()) {
+      parts.add(
+          "%s of their threads (limit %s), such as %s"
+              .formatted(
+                  Leftover.total(usage.threads()),
+                  LibraryUsage.MAX_THREADS,
+                  shortSourceOf(usage.threads().getFirst())));
+    }
+    String problem =
+        "the JVM keeps native libraries of ended programs: " + String.join(", and ", parts);
+    return usage.isRestartDue()
+        ? HealthIssue.warns(
+            RestartService.LIBRARIES_CHECK,
+            join(
+                problem,
+                "; unless the node restarts by itself, run `cusinart restart %s`".formatted(node)))
+        : HealthIssue.warns(
+            CHECK, join(problem, "; this is normal, and needs a restart only at the limit"));
+  }
+
+  private static String sizeOf(long bytes) {
+    return bytes < LibraryUsage.MIB ? bytes / 1_024 + " KiB" : bytes / LibraryUsage.MIB + " MiB";
+  }
+
   private Optional<String> describe(List<Leftover> all, String what, Kind... kinds) {
     List<Leftover> found =
         all.stream().filter(each -> List.of(kinds).contains(each.kind())).toList();
@@ -96,7 +137,10 @@ record LeftoverIssues(String node, LongFunction<String> names) {
   }
 
   private String withRemedy(String problem) {
-    String remedy = "; fix the program, and run `cusinart restart %s`".formatted(node);
+    return join(problem, "; fix the program, and run `cusinart restart %s`".formatted(node));
+  }
+
+  private static String join(String problem, String remedy) {
     return HealthIssue.oneLine(problem, Math.max(0, MAX_CHARS - remedy.length())) + remedy;
   }
 }

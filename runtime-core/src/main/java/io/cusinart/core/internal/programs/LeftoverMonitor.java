@@ -54,6 +54,7 @@ final class LeftoverMonitor {
 
   // Used only on the thread of the executor.
   private final ThreadWatch threads = new ThreadWatch();
+  private final LibraryWatch libraries;
   private final LeftoverGauges gauges;
   private final Set<WorkerPools> knownPools = new LinkedHashSet<>();
   private boolean failureLogged;
@@ -64,6 +65,7 @@ final class LeftoverMonitor {
     this.currentPools = currentPools;
     this.remains = remains;
     this.descriptors = new DescriptorWatch(remains);
+    this.libraries = new LibraryWatch(remains.libraries());
     this.gauges = new LeftoverGauges(kernel.metrics());
   }
 
@@ -140,6 +142,12 @@ final class LeftoverMonitor {
           next.put(Leftover.Kind.DESCRIPTORS, texts.ofDescriptors(leak));
           found.addAll(leak.origins());
         });
+    boolean tasksRun = currentPools.get().filter(each -> each.attemptCount() > 0).isPresent();
+    LibraryUsage usage = libraries.inspect(found, tasksRun);
+    if (usage.isReported()) {
+      next.put(Leftover.Kind.NATIVE_LIBRARIES, texts.ofLibraries(usage));
+      found.addAll(usage.origins());
+    }
     issues = next;
     gauges.update(found, names::nameOf);
   }

@@ -61,7 +61,8 @@ final class ThreadWatch {
 
     static Suspect of(BuildRemains.KeptThread kept) {
       String name = "thread " + kept.thread().getName().replaceAll("[0-9]+", "*");
-      return new Suspect(Kind.THREADS, kept.program(), kept.thread(), name);
+      Kind kind = kept.ofLibrary() ? Kind.LIBRARY_THREADS : Kind.THREADS;
+      return new Suspect(kind, kept.program(), kept.thread(), name);
     }
   }
 

@@ -25,6 +25,7 @@ final class RestartPlanner {
    * @param objection the reason why only a forced restart is allowed
    * @param losses what a restart would lose or interrupt, apart from tasks
    * @param runningTasks those of the tasks that have started here and are not cancelled
+   * @param buildInUse whether a running program has static fields here
    */
   record Observation(
       List<HealthIssue> issues,
@@ -33,7 +34,8 @@ final class RestartPlanner {
       List<String> losses,
       int tasks,
       int runningTasks,
-      long endedTasks) {}
+      long endedTasks,
+      boolean buildInUse) {}
 
   /** A decision. */
   sealed interface Plan {}
@@ -49,8 +51,9 @@ final class RestartPlanner {
    *
    * @param series the value for the {@link RestartHistory}
    * @param awaitedTasks the number of tasks that must end before the exit
+   * @param yielding whether the worker takes tasks until its last claim, and then stays for them
    */
-  record TakeTurn(String reason, int series, int awaitedTasks) implements Plan {}
+  record TakeTurn(String reason, int series, int awaitedTasks, boolean yielding) implements Plan {}
 
   /** The worker exits without its turn, because an operator forces it to. */
   record Exit(String reason) implements Plan {}
@@ -80,7 +83,10 @@ final class RestartPlanner {
 
   /** Tests if there is nothing to plan, so that the worker need not be observed any further. */
   boolean isAtRest(List<HealthIssue> issues) {
-    return request == null && fault == null && findCause(issues).isEmpty();
+    return request == null
+        && fault == null
+        && findCause(issues).isEmpty()
+        && findWarning(issues, RestartService.LIBRARIES_CHECK).isEmpty();
   }
 
   Plan plan(Observation seen, long nowNanos, long nowMillis) {
@@ -104,24 +110,27 @@ final class RestartPlanner {
     }
     // A request must not delay a restart that would take place without it.
     int awaited = automatic instanceof TakeTurn turn ? turn.awaitedTasks() : seen.tasks();
-    return new TakeTurn(request.reason(), 0, awaited);
+    return new TakeTurn(request.reason(), 0, awaited, false);
   }
 
   private static Optional<HealthIssue> findCause(List<HealthIssue> issues) {
     return issues.stream()
         .filter(HealthIssue::asksForRestart)
         .findFirst()
-        .or(() ->
-            issues.stream()
-                .filter(each -> !each.blocking() && each.check().equals(RUNAWAY_CHECK))
-                .findFirst());
+        .or(() -> findWarning(issues, RUNAWAY_CHECK));
+  }
+
+  private static Optional<HealthIssue> findWarning(List<HealthIssue> issues, String check) {
+    return issues.stream()
+        .filter(each -> !each.blocking() && each.check().equals(check))
+        .findFirst();
   }
 
   private Plan planAutomatic(Observation seen, long nowNanos, long nowMillis) {
     Optional<HealthIssue> cause = findCause(seen.issues());
     if (cause.isEmpty() || seen.automation() == Automation.NEVER) {
       fault = null;
-      return new Stay();
+      return planForLibraries(seen, nowNanos);
     }
     boolean usedUp = cause.get().asksForRestart();
     if (fault == null || fault.usedUp() != usedUp) {
@@ -134,7 +143,25 @@ final class RestartPlanner {
         .or(() -> usedUp ? Optional.empty() : findDisruption(seen, nowNanos))
         .or(() -> findDelay(lasted, futile, seen.automation()))
         .<Plan>map(Defer::new)
-        .orElseGet(() -> new TakeTurn(cause.get().text(), futile + 1, seen.runningTasks()));
+        .orElseGet(() -> new TakeTurn(cause.get().text(), futile + 1, seen.runningTasks(), false));
+  }
+
+  /**
+   * Correct programs leave native libraries, so this restart must disturb none. It always frees the
+   * libraries, so it has no delay, during which they would grow.
+   */
+  private Plan planForLibraries(Observation seen, long nowNanos) {
+    Optional<HealthIssue> cause = findWarning(seen.issues(), RestartService.LIBRARIES_CHECK);
+    if (cause.isEmpty() || seen.automation() == Automation.NEVER) {
+      return new Stay();
+    }
+    return seen.objection()
+        .or(() -> findDisruption(seen, nowNanos))
+        .or(() ->
+            Optional.of("a running program would lose its static fields here")
+                .filter(_ -> seen.buildInUse()))
+        .<Plan>map(Defer::new)
+        .orElseGet(() -> new TakeTurn(cause.get().text(), 0, 0, true));
   }
 
   private Optional<String> findDisruption(Observation seen, long nowNanos) {

@@ -34,6 +34,9 @@ public final class RestartService {
   /** The check that warns while this worker wants to restart, which may take any time. */
   public static final String PENDING_CHECK = "restart-pending";
 
+  /** The check that warns while the native libraries of ended programs exceed their limit. */
+  public static final String LIBRARIES_CHECK = "native-libraries";
+
   private static final Logger LOG = LoggerFactory.getLogger(RestartService.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
@@ -182,18 +185,26 @@ public final class RestartService {
             conditions.previewLosses(),
             worker.countTasks(),
             worker.countRunningTasks(),
-            worker.countEndedTasks());
+            worker.countEndedTasks(),
+            worker.hasBuildInUse());
     return planner.plan(seen, node.scheduler().nanoTime(), node.scheduler().currentTimeMillis());
   }
 
   private synchronized void onClaimed(
       SupervisedProcess supervised, boolean last, Optional<String> refusal) {
+    if (last && refusal.isEmpty()) {
+      // No task may arrive between the last plan and the exit.
+      worker.setRefusingTasks(true);
+    }
     if (refusal.isPresent()) {
       defer(refusal.get());
     } else if (!(plan(supervised) instanceof TakeTurn plan)) {
       giveUpTurn();
     } else if (last && plan.awaitedTasks() == 0) {
       exit(supervised, plan.reason());
+    } else if (plan.yielding()) {
+      hasTurn = true;
+      report("restarts unless a task arrives");
     } else {
       hasTurn = true;
       worker.setRefusingTasks(true);

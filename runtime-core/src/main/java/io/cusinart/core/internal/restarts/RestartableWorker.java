@@ -19,6 +19,11 @@ public interface RestartableWorker {
   /** Returns the number of tasks that have ended here. */
   long countEndedTasks();
 
+  /** Tests if a running program uses a shipped build here, whose static fields a restart resets. */
+  default boolean hasBuildInUse() {
+    return false;
+  }
+
   /** Tests if the worker stops, or is being prepared for that by a drain or the reconciler. */
   boolean isLeaving();
 
