@@ -12,7 +12,6 @@ import java.io.PrintWriter;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -88,13 +87,7 @@ record LocalProgram(MainMethod main, List<Path> classPath, ClassLoader loader) {
               + (arguments.contains("--lib") ? "; put --lib before the file" : ""));
     }
     SerializerIndex.write(classes, entries);
-    String named = "." + String.valueOf(file.getFileName()).replaceFirst("(?i)\\.java$", "");
-    return compiled.get().stream()
-        .filter(name -> !name.contains("$"))
-        .sorted(
-            Comparator.comparing((String name) -> !("." + name).endsWith(named))
-                .thenComparing(Comparator.naturalOrder()))
-        .toList();
+    return compiled.get().stream().filter(name -> !name.contains("$")).toList();
   }
 
   private static MainMethod findMain(Path file, List<String> candidates, ClassLoader loader) {

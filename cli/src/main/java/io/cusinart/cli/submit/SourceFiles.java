@@ -1,5 +1,6 @@
 package io.cusinart.cli.submit;
 
+import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TaskEvent;
@@ -11,11 +12,14 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import javax.lang.model.SourceVersion;
+import javax.lang.model.element.Modifier;
 import javax.tools.FileObject;
 import javax.tools.ForwardingJavaFileManager;
 import javax.tools.JavaCompiler;
@@ -36,6 +40,7 @@ final class SourceFiles extends ForwardingJavaFileManager<JavaFileManager> {
   private final boolean searchesTree;
   private final Set<Path> read = new LinkedHashSet<>();
   private final List<String> mainClasses = new ArrayList<>();
+  private List<String> preferredClasses = List.of();
   private Path root;
 
   /**
@@ -66,6 +71,7 @@ final class SourceFiles extends ForwardingJavaFileManager<JavaFileManager> {
               public void finished(TaskEvent event) {
                 if (event.getKind() == TaskEvent.Kind.PARSE && isMain(event.getSourceFile())) {
                   findRoot(event.getCompilationUnit());
+                  findPreferredClasses(event.getCompilationUnit());
                 }
               }
             });
@@ -86,6 +92,25 @@ final class SourceFiles extends ForwardingJavaFileManager<JavaFileManager> {
     }
   }
 
+  /**
+   * Prefers the class that is named like the file. If a public class has another name, the first
+   * class precedes it, as under the Java launcher.
+   */
+  private void findPreferredClasses(CompilationUnitTree unit) {
+    String named = simpleNameOf(main.file);
+    List<ClassTree> types =
+        unit.getTypeDecls().stream()
+            .filter(ClassTree.class::isInstance)
+            .map(ClassTree.class::cast)
+            .toList();
+    boolean renamed =
+        types.stream()
+            .filter(each -> each.getModifiers().getFlags().contains(Modifier.PUBLIC))
+            .anyMatch(each -> !each.getSimpleName().contentEquals(named));
+    preferredClasses =
+        renamed ? List.of(types.getFirst().getSimpleName().toString(), named) : List.of(named);
+  }
+
   /** Returns the directory of the unnamed package. */
   Path root() {
     return root;
@@ -96,9 +121,19 @@ final class SourceFiles extends ForwardingJavaFileManager<JavaFileManager> {
     return List.copyOf(read);
   }
 
-  /** Returns the binary names of the classes that were compiled from the main file. */
+  /**
+   * Returns the binary names of the classes that were compiled from the main file, in the order in
+   * which they are searched for the main method.
+   */
   List<String> mainClasses() {
-    return List.copyOf(mainClasses);
+    return mainClasses.stream()
+        .sorted(Comparator.comparingInt(this::rankOf).thenComparing(Comparator.naturalOrder()))
+        .toList();
+  }
+
+  private int rankOf(String className) {
+    int index = preferredClasses.indexOf(className.substring(className.lastIndexOf('.') + 1));
+    return index < 0 ? preferredClasses.size() : index;
   }
 
   @Override
@@ -155,6 +190,13 @@ final class SourceFiles extends ForwardingJavaFileManager<JavaFileManager> {
           JavaFileObject.Kind.SOURCE);
       this.file = file;
       this.binaryName = binaryName;
+    }
+
+    /** The main file may declare any class. The compiler also asks for {@code module-info}. */
+    @Override
+    public boolean isNameCompatible(String simpleName, JavaFileObject.Kind wanted) {
+      return super.isNameCompatible(simpleName, wanted)
+          || (isMain(this) && wanted == getKind() && SourceVersion.isIdentifier(simpleName));
     }
 
     @Override

@@ -40,6 +40,23 @@ final class SourceCompilerTest {
   }
 
   @Test
+  void fileWithAnotherNameThanItsPublicClassStartsWithItsFirstClass() throws IOException {
+    write("Main.java", "public class Main { class OfTheOriginal {} }");
+    Path copy = write("Main (1).java", "public class Main extends Base {} class Base {}");
+
+    assertThat(compile(copy)).as("%s", messages).contains(List.of("Main", "Base"));
+    assertThat(build()).containsExactlyInAnyOrder("Main.class", "Base.class");
+    assertThat(messages.toString()).isEmpty();
+  }
+
+  @Test
+  void classThatIsNamedLikeItsFileComesFirst() throws IOException {
+    Path main = write("p/Job.java", "package p; class Z {} public class Job {} class A {}");
+
+    assertThat(compile(main)).contains(List.of("p.Job", "p.A", "p.Z"));
+  }
+
+  @Test
   void buildHasTheSourcesAndResourcesThatTheProgramNames() throws IOException {
     Path main =
         write(
