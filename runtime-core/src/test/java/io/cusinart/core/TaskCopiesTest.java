@@ -158,6 +158,35 @@ final class TaskCopiesTest {
   }
 
   @Test
+  void sharedScratchArrayWarnsOnce() {
+    byte[] buffer = new byte[4_000];
+    for (int run = 0; run < 2; run++) {
+      assertThat(engine.mapAll((_, _) -> buffer.length, INPUTS)).containsOnly(4_000);
+    }
+
+    assertThat(messages())
+        .singleElement()
+        .asString()
+        .contains(
+            "[lambda in TaskCopiesTest] captures an array of zeros (byte[])", "inside the task");
+  }
+
+  @Test
+  void scratchArrayThatNoThreadsShareCausesNoWarning() {
+    byte[] small = new byte[100];
+    byte[] large = new byte[4_000];
+
+    engine.mapAll((_, _) -> small.length, INPUTS);
+    engine.mapAll((_, _) -> large.length, List.of(1));
+    engine.submit((_, _) -> large.length, 1).join();
+    engine
+        .mapShared((_, _) -> large.length, INPUTS, JobOptions.DEFAULT)
+        .forEach(SharedResult::close);
+
+    assertThat(messages()).isEmpty();
+  }
+
+  @Test
   void generatorThatIsNotSerializableGetsTheSameRemedy() {
     var random = new SplittableRandom(1);
 

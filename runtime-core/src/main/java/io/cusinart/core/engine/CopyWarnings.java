@@ -1,17 +1,21 @@
 package io.cusinart.core.engine;
 
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.internal.Recomputable;
 import io.cusinart.core.internal.handles.CapturedState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Warns of computations with {@link CapturedState}. A job that is repeated gets no further warning.
- * Thread-safe.
+ * Warns of computations with {@link CapturedState} or {@link ScratchObjects}. A job that is
+ * repeated gets no further warning. Thread-safe.
  */
 final class CopyWarnings {
 
@@ -24,6 +28,7 @@ final class CopyWarnings {
   private static final class Places {
     private final Map<Place, Integer> lastIdentities = new HashMap<>();
     private final Set<Place> reported = new HashSet<>();
+    private final AtomicBoolean reportedScratch = new AtomicBoolean();
 
     synchronized boolean claimWarning(CapturedState state, boolean job) {
       var place = new Place(state.holder(), state.type());
@@ -69,6 +74,22 @@ final class CopyWarnings {
                   due.stream()
                       .map(each -> each.kind().advice())
                       .collect(Collectors.joining("; also, "))));
+    }
+  }
+
+  /** Warns of a scratch object in a computation of which a worker has one instance for a job. */
+  void checkShared(DistributedComputation<?, ?> computation) {
+    Object body = TaskEncoder.bodyOf(computation);
+    AtomicBoolean reported = places.get(body.getClass()).reportedScratch;
+    // The stage of a dataset copies itself for each partition.
+    if (reported.get() || body.getClass().isAnnotationPresent(Recomputable.class)) {
+      return;
+    }
+    Optional<String> scratch = ScratchObjects.findIn(body);
+    if (scratch.isPresent() && reported.compareAndSet(false, true)) {
+      warnings.accept(
+          "[%s] captures %s, which the job's inputs share on several threads at once; if the task writes to it, create it inside the task"
+              .formatted(TaskEncoder.displayNameOf(computation), scratch.get()));
     }
   }
 }

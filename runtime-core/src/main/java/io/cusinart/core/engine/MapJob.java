@@ -87,6 +87,9 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
             services.reporter(), submitter.parent != null, work.computation(), total, options);
     Payload sent = work.encoded();
     if (sent.size() > MAX_INLINE_BYTES) {
+      if (total < 0 || total > 1) {
+        services.copyWarnings().checkShared(work.computation());
+      }
       handle = Optional.of(services.shared().shareEncoded(sent));
       sent = submitter.codec().packHandle(handle.get(), sent);
     }
