@@ -87,12 +87,6 @@ public final class NodePeers implements Peers {
                   former,
                   (stream, bytes) -> accept(stream, StreamOpening.readFormer(name, bytes))));
     }
-    Integer replaced = ReplacedProtocol.MAGICS.get(name);
-    if (replaced != null) {
-      formerMagics.put(
-          name,
-          node.streams().registerHandler(replaced, new ReplacedProtocol(name, node.membership())));
-    }
     return client;
   }
 
