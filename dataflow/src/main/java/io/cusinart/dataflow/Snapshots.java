@@ -3,16 +3,14 @@ package io.cusinart.dataflow;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.ConstantList;
+import io.cusinart.api.internal.ImmutableClasses;
 import io.cusinart.api.internal.TaskMemory;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,21 +21,6 @@ final class Snapshots {
 
   /** Values that are nested more deeply are copied without a closer look. */
   private static final int MAX_DEPTH = 4;
-
-  private static final Set<Class<?>> VALUE_CLASSES =
-      Set.of(
-          String.class,
-          Long.class,
-          Integer.class,
-          Short.class,
-          Byte.class,
-          Double.class,
-          Float.class,
-          Character.class,
-          Boolean.class,
-          BigInteger.class,
-          BigDecimal.class,
-          UUID.class);
 
   private static final Set<Class<?>> UNMODIFIABLE_CLASSES =
       Set.of(List.of().getClass(), List.of(0).getClass(), Map.entry(0, 0).getClass());
@@ -128,9 +111,6 @@ final class Snapshots {
   }
 
   private static boolean isValueClass(Class<?> type) {
-    return VALUE_CLASSES.contains(type)
-        || type.isPrimitive()
-        || type.isEnum()
-        || (type.getPackageName().equals("java.time") && !type.isArray());
+    return ImmutableClasses.contains(type) || type.isEnum();
   }
 }

@@ -1,32 +1,15 @@
 package io.cusinart.state.internal.handles;
 
-import java.math.BigDecimal;
-import java.math.BigInteger;
+import io.cusinart.api.internal.ImmutableClasses;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 
 /** Recognizes common objects that cannot be changed in place, and so need no copy. Stateless. */
 final class ImmutableValues {
-
-  private static final Set<Class<?>> SCALARS =
-      Set.of(
-          String.class,
-          Integer.class,
-          Long.class,
-          Short.class,
-          Byte.class,
-          Character.class,
-          Boolean.class,
-          Double.class,
-          Float.class,
-          BigInteger.class,
-          BigDecimal.class,
-          UUID.class);
 
   private static final ClassValue<Boolean> CLASSES =
       new ClassValue<>() {
@@ -58,9 +41,6 @@ final class ImmutableValues {
           || Arrays.stream(type.getRecordComponents())
               .allMatch(each -> isImmutableClass(each.getType(), visited));
     }
-    return type.isPrimitive()
-        || Enum.class.isAssignableFrom(type)
-        || SCALARS.contains(type)
-        || (!type.isArray() && type.getPackageName().equals("java.time"));
+    return ImmutableClasses.contains(type) || Enum.class.isAssignableFrom(type);
   }
 }

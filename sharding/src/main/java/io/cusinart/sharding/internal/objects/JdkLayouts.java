@@ -1,12 +1,11 @@
 package io.cusinart.sharding.internal.objects;
 
+import io.cusinart.api.internal.ImmutableClasses;
 import io.cusinart.sharding.internal.objects.ObjectLayout.Fixed;
 import io.cusinart.sharding.internal.objects.ObjectLayout.Flat;
 import io.cusinart.sharding.internal.objects.ObjectLayout.Holder;
 import io.cusinart.sharding.internal.objects.ObjectLayout.Leaf;
 import java.lang.reflect.Array;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
@@ -25,7 +24,6 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,37 +31,29 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The layouts of the JDK's classes, whose fields are not accessible. Stateless. */
 final class JdkLayouts {
 
   private static final List<Class<?>> CONSTANTS =
-      List.of(
-          String.class,
-          Boolean.class,
-          Character.class,
-          Byte.class,
-          Short.class,
-          Integer.class,
-          Long.class,
-          Float.class,
-          Double.class,
-          BigInteger.class,
-          BigDecimal.class,
-          Enum.class,
-          UUID.class,
-          URI.class,
-          Locale.class,
-          Currency.class,
-          Pattern.class,
-          Path.class,
-          Charset.class,
-          Class.class,
-          Clock.class,
-          OptionalInt.class,
-          OptionalLong.class,
-          OptionalDouble.class);
+      Stream.concat(
+              ImmutableClasses.SCALARS.stream(),
+              Stream.<Class<?>>of(
+                  Enum.class,
+                  URI.class,
+                  Locale.class,
+                  Currency.class,
+                  Pattern.class,
+                  Path.class,
+                  Charset.class,
+                  Class.class,
+                  Clock.class,
+                  OptionalInt.class,
+                  OptionalLong.class,
+                  OptionalDouble.class))
+          .toList();
 
   private static final Map<Class<?>, ObjectLayout> VALUES =
       Map.ofEntries(
