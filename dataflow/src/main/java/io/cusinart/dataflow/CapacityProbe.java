@@ -15,19 +15,20 @@ import io.cusinart.api.Target;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.TaskMemory;
 import java.time.Duration;
+import java.time.zone.ZoneRulesProvider;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the workers that match a target for their heaps and threads, and remembers the result until
- * the workers change. Thread-safe. Blocks.
+ * Asks the workers that match a target for their heaps, threads and zone rules, and remembers the
+ * result until the workers change. Thread-safe. Blocks.
  */
-final class CapacityProbe implements Function<Target, ClusterCapacity> {
+final class CapacityProbe implements WorkerProbe {
 
   private static final System.Logger LOG = System.getLogger(CapacityProbe.class.getName());
 
@@ -72,6 +73,25 @@ final class CapacityProbe implements Function<Target, ClusterCapacity> {
     }
   }
 
+  /** Returns the version of the time-zone database of a worker's JDK. */
+  private record ReadZoneRules()
+      implements DistributedComputation<Boolean, String>, NamedComputation {
+    @Override
+    public String execute(Boolean unused, TaskContext task) {
+      return ZoneRulesProvider.getVersions("UTC").lastKey();
+    }
+
+    @Override
+    public ComputationCost estimateCost(Boolean unused) {
+      return ComputationCost.LIGHT.asBlocking();
+    }
+
+    @Override
+    public String computationName() {
+      return "check the worker's zone rules for a dataset";
+    }
+  }
+
   private record Known(Target target, Set<NodeInfo> workers, ClusterCapacity capacity) {}
 
   private record Answers<R>(List<R> results, int asked) {
@@ -81,6 +101,7 @@ final class CapacityProbe implements Function<Target, ClusterCapacity> {
   }
 
   private final ExecutionEngine engine;
+  private final Set<String> zoneRules = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Known known;
 
   CapacityProbe(ExecutionEngine engine) {
@@ -88,14 +109,19 @@ final class CapacityProbe implements Function<Target, ClusterCapacity> {
   }
 
   @Override
-  public ClusterCapacity apply(Target target) {
+  public ClusterCapacity capacityOf(Target target) {
     Set<NodeInfo> workers = engine.nodes().stream().filter(NodeInfo::worker).collect(toSet());
     Known last = known;
     if (last != null && last.target().equals(target) && last.workers().equals(workers)) {
       return last.capacity();
     }
     Options options = Options.DEFAULT.withTarget(target).withTimeout(TIMEOUT);
+    Collection<CompletionStage<String>> versions =
+        workers.size() > 1
+            ? engine.broadcast(new ReadZoneRules(), true, options).values()
+            : List.of();
     Answers<ClusterCapacity> answers = ask(new Measure(), true, options);
+    zoneRules.addAll(awaitAll(versions).results());
     if (answers.asked() > 0 && answers.results().isEmpty() && areAllLegacy(options)) {
       LOG.log(
           System.Logger.Level.WARNING,
@@ -108,6 +134,11 @@ final class CapacityProbe implements Function<Target, ClusterCapacity> {
       known = new Known(target, workers, capacity);
     }
     return capacity;
+  }
+
+  @Override
+  public boolean zoneRulesDiffer() {
+    return zoneRules.size() > 1;
   }
 
   /**
@@ -141,7 +172,10 @@ final class CapacityProbe implements Function<Target, ClusterCapacity> {
 
   private <I, R> Answers<R> ask(
       DistributedComputation<I, R> computation, I input, Options options) {
-    Collection<CompletionStage<R>> stages = engine.broadcast(computation, input, options).values();
+    return awaitAll(engine.broadcast(computation, input, options).values());
+  }
+
+  private static <R> Answers<R> awaitAll(Collection<CompletionStage<R>> stages) {
     var results = new ArrayList<R>();
     for (CompletionStage<R> each : stages) {
       try {

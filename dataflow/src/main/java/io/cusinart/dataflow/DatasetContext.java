@@ -5,10 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.Delivery;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
-import io.cusinart.api.Target;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Function;
 
 /**
  * The engine and the options that a dataset passes on to those that are derived from it. Immutable.
@@ -17,7 +15,7 @@ import java.util.function.Function;
  */
 record DatasetContext(
     ExecutionEngine engine,
-    Function<Target, ClusterCapacity> probe,
+    WorkerProbe probe,
     OptionalInt shufflePartitions,
     Optional<JobOptions> options) {
 
@@ -25,7 +23,7 @@ record DatasetContext(
     return of(engine, new CapacityProbe(requireNonNull(engine, "engine")));
   }
 
-  static DatasetContext of(ExecutionEngine engine, Function<Target, ClusterCapacity> probe) {
+  static DatasetContext of(ExecutionEngine engine, WorkerProbe probe) {
     return new DatasetContext(engine, probe, OptionalInt.empty(), Optional.empty());
   }
 
@@ -57,6 +55,6 @@ record DatasetContext(
 
   /** Returns the capacity of the workers that may run the tasks. Blocks. */
   ClusterCapacity capacity() {
-    return probe.apply(jobOptions().tasks().target());
+    return probe.capacityOf(jobOptions().tasks().target());
   }
 }

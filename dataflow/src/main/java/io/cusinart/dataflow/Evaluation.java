@@ -38,6 +38,7 @@ final class Evaluation implements AutoCloseable {
   private final JobOptions options;
   private final Map<Shuffle, Output> outputs = new LinkedHashMap<>();
   private final ClusterCapacity capacity;
+  private final boolean zoneRulesDiffer;
   private final Planner planner;
   private @Nullable Boolean hasCurrentWorker;
 
@@ -49,6 +50,7 @@ final class Evaluation implements AutoCloseable {
         plan.input().shuffles().isEmpty() && !plan.needsCurrentWorkers()
             ? ClusterCapacity.UNKNOWN
             : context.capacity();
+    this.zoneRulesDiffer = context.probe().zoneRulesDiffer();
     this.planner = new Planner(plan, visibility, capacity.threads(), this::hasCurrentWorker);
   }
 
@@ -104,7 +106,7 @@ final class Evaluation implements AutoCloseable {
       var output = new Output();
       output.readers = planner.readersOf(shuffle);
       outputs.put(shuffle, output);
-      Stage.Store sink = shuffle.sinkFor(planner.reducersOf(shuffle));
+      Stage.Store sink = shuffle.sinkFor(planner.reducersOf(shuffle), zoneRulesDiffer);
       boolean packed = planner.packsMappersOf(shuffle);
       for (Plan side : shuffle.sides()) {
         output.sides.add(submit(side, Visibility.HIDDEN, packed, sink, shuffle.site()));
@@ -118,7 +120,7 @@ final class Evaluation implements AutoCloseable {
     Layout layout = planner.layoutOf(plan, visibility);
     List<Partition> partitions = partitionsOf(plan, visibility);
     boolean blocks =
-        sink instanceof Stage.ByKey
+        (sink instanceof Stage.ByKey || sink instanceof Stage.ByKeyWithInstants)
             && partitions.stream()
                 .anyMatch(each -> plan.reader().estimateCost(each.source()).blocking());
     Stage<Parts<Object>> stage =

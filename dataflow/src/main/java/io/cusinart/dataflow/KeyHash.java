@@ -9,17 +9,19 @@ import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns keys to partitions so that equal keys get the same partition in every JVM. {@code
  * hashCode} cannot do that: for an enum, and for any record or list that contains one, it differs
- * between JVMs. Stateless.
+ * between JVMs. Immutable.
  */
 final class KeyHash {
 
@@ -35,7 +37,14 @@ final class KeyHash {
         }
       };
 
-  private KeyHash() {}
+  private static final KeyHash BY_LOCAL_TIMES = new KeyHash(ZonedDateTime::hashCode);
+  private static final KeyHash BY_INSTANTS = new KeyHash(time -> time.toInstant().hashCode());
+
+  private final ToIntFunction<ZonedDateTime> timeHash;
+
+  private KeyHash(ToIntFunction<ZonedDateTime> timeHash) {
+    this.timeHash = timeHash;
+  }
 
   /**
    * Returns the partition of a key, from 0 to {@code count}, exclusive.
@@ -43,6 +52,15 @@ final class KeyHash {
    * @throws RuntimeFailure.Invalid if the key cannot be hashed by its content
    */
   static int partitionOf(@Nullable Object key, int count) {
+    return BY_LOCAL_TIMES.choosePartition(key, count);
+  }
+
+  /** Like {@link #partitionOf}, but independent of the JDK's zone rules. */
+  static int partitionByInstants(@Nullable Object key, int count) {
+    return BY_INSTANTS.choosePartition(key, count);
+  }
+
+  private int choosePartition(@Nullable Object key, int count) {
     if (key == null) {
       throw new RuntimeFailure.Invalid("a key is null; filter such elements out, or " + ADVICE);
     }
@@ -56,7 +74,7 @@ final class KeyHash {
     return mixed ^ (mixed >>> 16);
   }
 
-  private static int hash(@Nullable Object value) {
+  private int hash(@Nullable Object value) {
     return switch (value) {
       case null -> 0;
       case String _, Long _, Integer _, Short _, Byte _, Double _, Float _ -> value.hashCode();
@@ -65,6 +83,7 @@ final class KeyHash {
       case Record components -> hashComponents(components);
       case List<?> elements -> hashElements(elements);
       case Map.Entry<?, ?> pair -> append(hash(pair.getKey()), pair.getValue());
+      case ZonedDateTime time -> timeHash.applyAsInt(time);
       default -> {
         if (!value.getClass().getPackageName().equals("java.time")) {
           throw new RuntimeFailure.Invalid(
@@ -76,11 +95,11 @@ final class KeyHash {
     };
   }
 
-  private static int append(int hash, @Nullable Object next) {
+  private int append(int hash, @Nullable Object next) {
     return 31 * mix(hash) + hash(next);
   }
 
-  private static int hashElements(List<?> elements) {
+  private int hashElements(List<?> elements) {
     int hash = 1;
     for (Object each : elements) {
       hash = append(hash, each);
@@ -88,7 +107,7 @@ final class KeyHash {
     return hash;
   }
 
-  private static int hashComponents(Record key) {
+  private int hashComponents(Record key) {
     int hash = 1;
     for (Method accessor : ACCESSORS.get(key.getClass())) {
       hash = append(hash, componentOf(key, accessor));

@@ -128,9 +128,10 @@ final class Shuffle implements Plan.Input {
   }
 
   /** Returns the sink of the mappers. */
-  Stage.Store sinkFor(int reducers) {
+  Stage.Store sinkFor(int reducers, boolean zoneRulesDiffer) {
     return switch (routing) {
-      case BY_KEY -> new Stage.ByKey(reducers);
+      case BY_KEY ->
+          zoneRulesDiffer ? new Stage.ByKeyWithInstants(reducers) : new Stage.ByKey(reducers);
       case IN_TURN -> new Stage.InTurn(reducers);
     };
   }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The computation that runs all steps between two shuffles on one partition, as one stream. A
@@ -170,15 +171,32 @@ record Stage<R>(
   record ByKey(int reducers) implements Store {
     @Override
     public Parts<Object> apply(int index, Stream<Object> entries, TaskContext task) {
-      var warnings = new KeyWarnings(task);
-      return new Parts<>(
-          entries,
-          reducers,
-          entry -> {
-            Object key = ((Map.Entry<?, ?>) entry).getKey();
-            warnings.check(key);
-            return KeyHash.partitionOf(key, reducers);
-          });
+      return divide(entries, reducers, KeyHash::partitionOf, task);
     }
+  }
+
+  /** Like {@link ByKey}, for workers whose zone rules give one instant different local times. */
+  record ByKeyWithInstants(int reducers) implements Store {
+    @Override
+    public Parts<Object> apply(int index, Stream<Object> entries, TaskContext task) {
+      return divide(entries, reducers, KeyHash::partitionByInstants, task);
+    }
+  }
+
+  private interface Partitioner {
+    int partitionOf(@Nullable Object key, int count);
+  }
+
+  private static Parts<Object> divide(
+      Stream<Object> entries, int reducers, Partitioner partitioner, TaskContext task) {
+    var warnings = new KeyWarnings(task);
+    return new Parts<>(
+        entries,
+        reducers,
+        entry -> {
+          Object key = ((Map.Entry<?, ?>) entry).getKey();
+          warnings.check(key);
+          return partitioner.partitionOf(key, reducers);
+        });
   }
 }
