@@ -117,6 +117,7 @@ public final class UpgradeClient {
         () -> writeTable(key),
         () -> retry(() -> storeResult(key, key)),
         () -> retry(() -> Stages.join(setOf(key).add(key).thenApply(_ -> key))),
+        () -> retry(() -> Stages.join(sales().add(saleOf(round)).thenApply(_ -> key))),
         () -> retry(() -> addToTotal(1, key)),
         () -> retry(() -> kvs.put(Bytes.of(key), Bytes.of(key))),
         () -> retry(() -> Stages.join(log.append(name, round, List.of(CommitLogRecord.of(key))))));
@@ -176,6 +177,9 @@ public final class UpgradeClient {
       expect("state with " + key, true, retry(() -> Stages.join(setOf(key).contains(key))));
       expect("key", Optional.of(key), retry(() -> kvs.get(Bytes.of(key))).map(KvsValue::text));
     }
+    for (Sale sale : IntStream.range(0, rounds).mapToObj(UpgradeClient::saleOf).toList()) {
+      expect("state with " + sale, true, retry(() -> Stages.join(sales().contains(sale))));
+    }
     expect("tables", keys, retry(() -> readTables("")));
     expect("entity", (long) rounds, retry(() -> addToTotal(0, "check")));
     expect("log", keys, readLog());
@@ -197,6 +201,15 @@ public final class UpgradeClient {
     return state
         .<String>orSet(key.substring(0, key.length() - 2))
         .at(Consistency.majority(Duration.ofSeconds(10)));
+  }
+
+  /** Returns a set whose elements the releases may encode differently. */
+  private ORSet<Sale> sales() {
+    return state.<Sale>orSet(name + "-sales").at(Consistency.majority(Duration.ofSeconds(10)));
+  }
+
+  private static Sale saleOf(int round) {
+    return new Sale(round, ZonedDateTime.parse("2026-07-01T12:00+02:00[Europe/Berlin]"));
   }
 
   private String keyOf(int round) {

@@ -4,13 +4,12 @@ import io.cusinart.core.internal.lineage.OwnedResults;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.core.shared.SharedValues;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * The services that the engines of all incarnations of a node use for jobs.
  *
- * @param independentElements tells whether all workers can run a batch as if its elements were
- *     separate tasks
+ * @param allWorkersHave tests if all workers have a member role
  */
 record JobServices(
     SharedValues shared,
@@ -18,5 +17,5 @@ record JobServices(
     CopyWarnings copyWarnings,
     JobReporter reporter,
     ServiceRegistry registry,
-    BooleanSupplier independentElements,
+    Predicate<String> allWorkersHave,
     boolean worker) {}

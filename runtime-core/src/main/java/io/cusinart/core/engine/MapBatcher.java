@@ -8,6 +8,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.internal.placement.AdaptiveBatchSize;
 import io.cusinart.core.jobs.JobReporter;
+import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.scheduling.LateBinding;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.BatchEncoder;
@@ -142,7 +143,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
                 pendingTasks.processors());
     if (limit > 1
         && work.options().retryFailures()
-        && !job.engine().services().independentElements().getAsBoolean()) {
+        && !job.engine().services().allWorkersHave().test(MemberRoles.INDEPENDENT_ELEMENTS)) {
       limit = 1;
     }
   }

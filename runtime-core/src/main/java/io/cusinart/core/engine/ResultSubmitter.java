@@ -15,9 +15,11 @@ import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.internal.blocks.ResultSummary;
 import io.cusinart.core.internal.blocks.SharingComputation;
+import io.cusinart.core.internal.context.TimeFormatHeader;
 import io.cusinart.core.internal.handles.InputGate;
 import io.cusinart.core.internal.lineage.OwnedResults;
 import io.cusinart.core.jobs.JobReporter;
+import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.EncodedTask;
@@ -62,7 +64,7 @@ final class ResultSubmitter {
       DistributedComputation<I, O> computation, I input, Options options) {
     requireSupported(options);
     EncodedTask task = engine.encoder.encode(SharingComputation.of(computation), input, options);
-    Origin origin = engine.encoder.captureOrigin();
+    Origin origin = captureOrigin();
     return submit(
         task.withOrigin(origin),
         LocatedInputs.holdersOf(input),
@@ -75,7 +77,7 @@ final class ResultSubmitter {
     requireSupported(options.tasks());
     SharingComputation<I> sharing = SharingComputation.of(computation);
     Payload encoded = engine.encoder.encodeComputation(sharing);
-    Origin origin = engine.encoder.captureOrigin();
+    Origin origin = captureOrigin();
     var group = new TaskGroup(TaskGroup.Kind.MAP);
     var job = new SharedJob(engine.services().reporter(), computation, inputs.size(), options);
     var results = new ArrayList<SharedResult<O>>(inputs.size());
@@ -95,6 +97,16 @@ final class ResultSubmitter {
           : failed;
     }
     return List.copyOf(results);
+  }
+
+  /** Asks for times in UTC only if every worker that may compute the result again can do so. */
+  private @Nullable Origin captureOrigin() {
+    Origin origin = engine.encoder.captureOrigin();
+    if (!engine.services().allWorkersHave().test(MemberRoles.UTC_RESULTS)) {
+      return origin;
+    }
+    Origin base = Objects.requireNonNullElse(origin, Origin.NONE);
+    return base.withHeaders(TimeFormatHeader.addTo(base.headers()));
   }
 
   private void requireSupported(Options options) {

@@ -12,12 +12,14 @@ import io.cusinart.core.internal.context.AncestorKeys;
 import io.cusinart.core.internal.context.ContextHeaders;
 import io.cusinart.core.internal.context.IndependenceHeader;
 import io.cusinart.core.internal.context.Propagators;
+import io.cusinart.core.internal.context.TimeFormatHeader;
 import io.cusinart.core.internal.exceptions.ExceptionCodec;
 import io.cusinart.core.internal.exit.ExitError;
 import io.cusinart.core.internal.exit.ExitTrap;
 import io.cusinart.core.internal.faults.NodeFaults;
 import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.handles.InputMissingException;
+import io.cusinart.core.internal.handles.TimeFormat;
 import io.cusinart.core.internal.handles.UnstorableResult;
 import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.program.PerWorker;
@@ -101,6 +103,9 @@ final class AttemptBody {
     }
     if (type == ProgramEnvironment.class) {
       return context.services().scopes().get().environmentOf(task);
+    }
+    if (type == TimeFormat.class) {
+      return TimeFormatHeader.formatOf(task.originOrNone().headers());
     }
     Object service = views.viewOf(requireService(type));
     if (type == StateManager.class) {

@@ -32,6 +32,9 @@ public final class MemberRoles {
   /** Role of workers that can keep the elements of a batch independent, unlike earlier releases. */
   public static final String INDEPENDENT_ELEMENTS = "cusinart-independent-elements";
 
+  /** Role of members that can store the times of shared results in UTC. */
+  public static final String UTC_RESULTS = "cusinart-utc-results";
+
   /** Role of members that support the second version of replicated state. */
   public static final String STATE_2 = "cusinart-state-2";
 

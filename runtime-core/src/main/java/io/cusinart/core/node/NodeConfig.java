@@ -108,6 +108,7 @@ final class NodeConfig {
     var roles = new ArrayList<>(MemberRoles.of(settings, port));
     roles.add(NodeVersion.ownRole());
     roles.add(MemberRoles.STATE_2);
+    roles.add(MemberRoles.UTC_RESULTS);
     if (settings.kernel().transport().enabled()) {
       roles.add(MemberRoles.HEALTH_CALLS);
       roles.add(profile(settings).toRole());

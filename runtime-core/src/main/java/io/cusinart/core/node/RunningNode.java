@@ -17,7 +17,6 @@ import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.internal.restarts.RestartGuard;
 import io.cusinart.core.internal.retries.Polling;
-import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -193,7 +192,7 @@ public final class RunningNode implements AutoCloseable {
         shared,
         rejoinState.services(),
         rejoinState.settings().worker(),
-        worker -> node.services.hasRole(worker, MemberRoles.INDEPENDENT_ELEMENTS));
+        node.services::hasRole);
     rejoinState.programs().start(rejoinState, node.services, shared, () -> node.current);
     node.shutdown.addExitHook();
     rejoinState.onDrain(node::drain);

@@ -27,6 +27,11 @@ record UserObjects(UserObjectCodec codec, boolean isShipped) implements ObjectCo
   }
 
   @Override
+  public byte[] encodeKey(Object key, SchemaRegistry schemas) {
+    return codec.encodeKey(key, schemas);
+  }
+
+  @Override
   public @Nullable Object decode(byte[] bytes) {
     try {
       return codec.decode(bytes);

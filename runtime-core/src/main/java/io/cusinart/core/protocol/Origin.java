@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.context.IndependenceHeader;
+import io.cusinart.core.internal.context.ContextHeaders;
 import io.cusinart.core.internal.context.StateHeader;
 import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.serialization.Payload;
@@ -109,7 +109,7 @@ public record Origin(
         task,
         null,
         false,
-        IndependenceHeader.removeFrom(headers),
+        ContextHeaders.inherited(headers),
         exceptions);
   }
 }

@@ -3,6 +3,7 @@ package io.cusinart.core.serialization;
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Output;
 import io.cusinart.core.internal.handles.Captures;
+import io.cusinart.core.internal.handles.TimeFormat;
 import io.cusinart.core.settings.SerializationSettings;
 import java.io.OutputStream;
 import java.util.Optional;
@@ -31,6 +32,7 @@ final class KryoSession {
   private final BooleanSupplier allowsBuild;
   private @Nullable GraphCodec graphs;
   private boolean wroteGraph;
+  private TimeFormat timeFormat = TimeFormat.LOCAL_WITH_OFFSET;
   private AsciiOutput output;
   private @Nullable Output batchOutput;
   private final GuardedInput input = new GuardedInput();
@@ -58,6 +60,7 @@ final class KryoSession {
     this.output = newOutput();
     configure(kryo, path);
     kryo.getContext().put(CaptureCollector.class, collector);
+    kryo.getContext().put(KryoSession.class, this);
     kryo.setMaxDepth(settings.maxDepth() * 2);
   }
 
@@ -75,6 +78,16 @@ final class KryoSession {
   @SuppressWarnings("unchecked") // Kryo's context is a raw map.
   void useStore(SharedHandle.Store store) {
     kryo.getContext().put(SharedHandle.Store.class, store);
+  }
+
+  void useTimeFormat(TimeFormat format) {
+    timeFormat = format;
+  }
+
+  /** Returns the format of times in the session to which a Kryo instance belongs. */
+  @SuppressWarnings("unchecked") // Kryo's context is a raw map.
+  static TimeFormat timeFormatOf(Kryo kryo) {
+    return ((KryoSession) kryo.getContext().get(KryoSession.class)).timeFormat;
   }
 
   SchemaResolver schemas() {

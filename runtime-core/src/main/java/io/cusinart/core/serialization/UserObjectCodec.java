@@ -7,6 +7,7 @@ import io.cusinart.api.Stages;
 import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.internal.handles.ListEncoder;
 import io.cusinart.core.internal.handles.ResultRef;
+import io.cusinart.core.internal.handles.TimeFormat;
 import io.cusinart.core.internal.libraries.LibraryConflicts;
 import io.cusinart.core.internal.schemas.EditedClassException;
 import io.cusinart.core.internal.schemas.EvolvingCodec;
@@ -141,6 +142,11 @@ public final class UserObjectCodec {
     return requireNoResults(packForTask(value));
   }
 
+  /** Like {@link #pack(Object)}, with times in this format. */
+  public Payload pack(@Nullable Object value, TimeFormat times) {
+    return requireNoResults(packWith(acquireSession(times), value));
+  }
+
   private static Payload requireNoResults(Payload encoded) {
     if (!encoded.captures().results().isEmpty()) {
       throw new RuntimeFailure.Invalid(misplacedResult(encoded.captures()));
@@ -176,6 +182,13 @@ public final class UserObjectCodec {
     return bytes;
   }
 
+  /** See {@link EvolvingCodec#encodeKey}. Blocks if the registry does. */
+  public byte[] encodeKey(Object key, SchemaRegistry schemas) {
+    KryoSession session = acquireSession(TimeFormat.UTC);
+    session.schemas().beginWrite(schemas, null);
+    return requireNoResults(packWith(session, key)).bytes();
+  }
+
   private Payload packWith(KryoSession session, @Nullable Object value) {
     try {
       return session.write(value);
@@ -208,7 +221,12 @@ public final class UserObjectCodec {
 
   /** Returns an encoder for this number of lists. It must be closed once. */
   public ListEncoder listWriter(int count) {
-    return new OpenLists(this, acquireSession(), count);
+    return listWriter(count, TimeFormat.LOCAL_WITH_OFFSET);
+  }
+
+  /** Like {@link #listWriter(int)}, with times in this format. */
+  public ListEncoder listWriter(int count, TimeFormat times) {
+    return new OpenLists(this, acquireSession(times), count);
   }
 
   /**
@@ -392,12 +410,17 @@ public final class UserObjectCodec {
   }
 
   private KryoSession acquireSession() {
+    return acquireSession(TimeFormat.LOCAL_WITH_OFFSET);
+  }
+
+  private KryoSession acquireSession(TimeFormat times) {
     KryoSession session = idleSessions.poll();
     if (session == null) {
       session = createSession();
       session.useStore(new StartedStore());
     }
     session.refreshPolicy();
+    session.useTimeFormat(times);
     return session;
   }
 

@@ -5,40 +5,61 @@ import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.TimeSerializers;
+import io.cusinart.core.internal.handles.TimeFormat;
 import java.time.LocalDateTime;
+import java.time.Year;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 
 /**
- * Serializes a {@link ZonedDateTime} as its local time and the id of its zone. When clocks go back,
- * a local time occurs twice, and the id alone stands for the first. The second has its offset too,
- * as in {@code +01:00[Europe/Berlin]}. A node that does not know this form reports an invalid zone
- * instead of reading another instant. Immutable.
+ * Serializes a {@link ZonedDateTime} as a date and time and the id of its zone, in the {@link
+ * TimeFormat} of its session. A reader that gets an offset keeps the instant, whatever its own zone
+ * rules are. The formats are described in {@code docs/protocols/values.md}. Immutable.
  */
 final class ZonedTimeSerializer extends Serializer<ZonedDateTime> {
+
   private final Serializer<LocalDateTime> localTimes =
       new TimeSerializers.LocalDateTimeSerializer();
 
   @Override
   public void write(Kryo kryo, Output output, ZonedDateTime time) {
-    localTimes.write(kryo, output, time.toLocalDateTime());
-    String zone = time.getZone().getId();
-    boolean implied = time.toLocalDateTime().atZone(time.getZone()).equals(time);
-    output.writeString(implied ? zone : time.getOffset().getId() + "[" + zone + "]");
+    LocalDateTime local = time.toLocalDateTime();
+    ZoneId zone = time.getZone();
+    TimeFormat format =
+        zone.getRules().isFixedOffset() ? TimeFormat.LOCAL : KryoSession.timeFormatOf(kryo);
+    // In the first and the last year, the time in UTC may be out of range.
+    if (format == TimeFormat.UTC && Math.abs(time.getYear()) < Year.MAX_VALUE) {
+      writeAtOffset(kryo, output, time, ZoneOffset.UTC);
+    } else if (!local.atZone(zone).equals(time)) {
+      writeAtOffset(kryo, output, time, time.getOffset());
+    } else if (format != TimeFormat.LOCAL && PaddedTimes.canHold(time.getOffset())) {
+      PaddedTimes.write(output, local, time.getOffset());
+      output.writeString(zone.getId());
+    } else {
+      localTimes.write(kryo, output, local);
+      output.writeString(zone.getId());
+    }
+  }
+
+  private void writeAtOffset(Kryo kryo, Output output, ZonedDateTime time, ZoneOffset offset) {
+    localTimes.write(kryo, output, time.withZoneSameInstant(offset).toLocalDateTime());
+    output.writeString(offset.getId() + "[" + time.getZone().getId() + "]");
   }
 
   @Override
   public ZonedDateTime read(Kryo kryo, Input input, Class<? extends ZonedDateTime> type) {
+    int start = input.position();
     LocalDateTime local = localTimes.read(kryo, input, LocalDateTime.class);
+    ZoneOffset offset = PaddedTimes.offsetIn(input.getBuffer(), start, input.position());
     String zone = input.readString();
     int bracket = zone.indexOf('[');
-    if (bracket < 0 || !zone.endsWith("]")) {
-      return local.atZone(ZoneId.of(zone));
+    if (bracket >= 0 && zone.endsWith("]")) {
+      offset = ZoneOffset.of(zone.substring(0, bracket));
+      zone = zone.substring(bracket + 1, zone.length() - 1);
     }
-    return ZonedDateTime.ofInstant(
-        local,
-        ZoneOffset.of(zone.substring(0, bracket)),
-        ZoneId.of(zone.substring(bracket + 1, zone.length() - 1)));
+    return offset == null
+        ? local.atZone(ZoneId.of(zone))
+        : ZonedDateTime.ofInstant(local, offset, ZoneId.of(zone));
   }
 }

@@ -12,7 +12,9 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.TimeSerializers;
 import io.cusinart.core.internal.handles.ListEncoder;
+import io.cusinart.core.internal.handles.TimeFormat;
 import java.math.MathContext;
+import java.nio.charset.StandardCharsets;
 import java.text.DecimalFormat;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -136,12 +138,12 @@ final class EdgeValuesTest {
   }
 
   @Test
-  void onlyATimeWithTheLaterOffsetDiffersFromKryosForm() {
+  void inTheLocalFormatOnlyATimeWithTheLaterOffsetDiffersFromKryosForm() {
     var released = new TimeSerializers.ZonedDateTimeSerializer();
     var kryo = new Kryo();
     for (Object each : VALUES) {
       if (each instanceof ZonedDateTime time) {
-        byte[] bytes = trees.encode(time);
+        byte[] bytes = trees.pack(time, TimeFormat.LOCAL).bytes();
         var data = new Input(bytes, 1, bytes.length - 1);
         if (time.equals(time.withEarlierOffsetAtOverlap())) {
           var expected = new Output(100);
@@ -152,6 +154,43 @@ final class EdgeValuesTest {
               .isInstanceOf(DateTimeException.class);
         }
       }
+    }
+  }
+
+  @Test
+  void earlierReleasesReadATimeWithoutItsOffset() {
+    var released = new TimeSerializers.ZonedDateTimeSerializer();
+    var kryo = new Kryo();
+    for (Object each : VALUES) {
+      if (each instanceof ZonedDateTime time && time.equals(time.withEarlierOffsetAtOverlap())) {
+        byte[] bytes = trees.encode(time);
+        var data = new Input(bytes, 1, bytes.length - 1);
+        assertThat((Object) released.read(kryo, data, ZonedDateTime.class)).isEqualTo(time);
+        assertThat(data.end()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void aTimeArrivesEqualInEveryFormat() {
+    for (TimeFormat format : TimeFormat.values()) {
+      VALUES.stream()
+          .filter(ZonedDateTime.class::isInstance)
+          .forEach(time -> assertThat(trees.decode(trees.pack(time, format))).isEqualTo(time));
+    }
+  }
+
+  /** Replacing the zone in the bytes has the effect of a reader with other rules. */
+  @Test
+  void aTimeKeepsItsInstantUnderOtherZoneRules() {
+    var sent = ZonedDateTime.parse("2027-01-15T12:00+05:30[Asia/Colombo]");
+    var expected = ZonedDateTime.parse("2027-01-15T00:30-06:00[America/Chicago]");
+    for (byte[] bytes : List.of(trees.encode(sent), trees.pack(sent, TimeFormat.UTC).bytes())) {
+      // Kryo marks the last character of a string, which both ids have in common.
+      String edited =
+          new String(bytes, StandardCharsets.ISO_8859_1).replace("Asia/Colomb", "America/Chicag");
+
+      assertThat(trees.decode(edited.getBytes(StandardCharsets.ISO_8859_1))).isEqualTo(expected);
     }
   }
 

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * A stored element whose hash differs from the one that the caller's build gives it, because a
- * constructor or {@code equals} was edited. Immutable.
+ * constructor or {@code equals} was edited, or the zone rules differ. Immutable.
  *
  * @param tag the stored {@link ElementTag}
  */

@@ -13,6 +13,7 @@ import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -92,7 +93,8 @@ public final class ElementHash {
 
   /**
    * Returns true if a record in the element has its own {@code equals}, or a constructor that may
-   * change its arguments. Another build may then have stored an equal element under another hash.
+   * change its arguments, or if a time in it depends on zone rules. Another build or JDK may then
+   * have stored an equal element under another hash.
    */
   public boolean dependsOnCode() {
     return dependsOnCode;
@@ -122,6 +124,7 @@ public final class ElementHash {
       case Boolean flag -> flag ? 1 : 0;
       case Enum<?> constant -> hashText(constant.name());
       case BigInteger _, BigDecimal _, UUID _ -> hashText(value.toString());
+      case ZonedDateTime time -> hashTime(time);
       case URI address -> hashUri(address);
       case Optional<?> optional -> hash(optional.orElse(null), depth + 1);
       case Record components -> hashRecord(components, depth + 1);
@@ -173,6 +176,11 @@ public final class ElementHash {
             : uri.getHost() + ":" + uri.getPort() + uri.getRawPath();
     return hashText(
         (text + "?" + uri.getRawQuery() + "#" + uri.getRawFragment()).toLowerCase(Locale.ROOT));
+  }
+
+  private long hashTime(ZonedDateTime time) {
+    dependsOnCode |= !time.getZone().getRules().isFixedOffset();
+    return hashText(time.toString());
   }
 
   private long hashList(List<?> elements, int depth) throws NotHashableException {

@@ -50,7 +50,7 @@ public record ElementKey(
    * @throws RuntimeFailure.Invalid if its class is not allowed, or it is too large
    */
   public static ElementKey of(ValueCodec values, Object element) {
-    EncodedValue encoded = values.encode(element);
+    EncodedValue encoded = values.encodeKey(element);
     int hash = EncodedValue.hashOf(element);
     ElementHash hashed = ElementHash.of(element);
     return new ElementKey(

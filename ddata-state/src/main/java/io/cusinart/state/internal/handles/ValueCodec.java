@@ -30,6 +30,18 @@ public record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
         objects instanceof EvolvingCodec evolving
             ? evolving.encode(value, schemas, kept)
             : objects.encode(value);
+    return requireFits(value, bytes);
+  }
+
+  /** Encodes a set element or map key. */
+  EncodedValue encodeKey(Object key) {
+    Objects.requireNonNull(key, "value");
+    return objects instanceof EvolvingCodec evolving
+        ? requireFits(key, evolving.encodeKey(key, schemas))
+        : encode(key);
+  }
+
+  private static EncodedValue requireFits(Object value, byte[] bytes) {
     if (bytes.length > StateContext.MAX_VALUE_BYTES) {
       throw new RuntimeFailure.Invalid(
           "a value of %s takes %d bytes encoded, more than %d; split it over several names, or store a reference to it"

@@ -76,7 +76,7 @@ final class ValueUpdate {
       Map<Object, List<UnknownComponent>> kept = matcher.addResult(element, null);
       encodings.add(() -> erase(kept, "it is part of a new set element or map key"));
     }
-    return values.encode(element);
+    return values.encodeKey(element);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.cusinart.core.internal.blocks;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.blocks.ResultWriter.UnencodableException;
 import io.cusinart.core.internal.handles.ListEncoder;
+import io.cusinart.core.internal.handles.TimeFormat;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ final class BlockEncoder implements AutoCloseable {
   }
 
   private final UserObjectCodec codec;
+  private final TimeFormat times;
   private final int partCount;
   private final int blockBytes;
   private final Sink sink;
@@ -38,12 +40,13 @@ final class BlockEncoder implements AutoCloseable {
   private int blockElements = 1;
 
   /** Creates an encoder of blocks of about this size. It must be closed once. */
-  BlockEncoder(UserObjectCodec codec, int partCount, int blockBytes, Sink sink) {
+  BlockEncoder(UserObjectCodec codec, TimeFormat times, int partCount, int blockBytes, Sink sink) {
     this.codec = codec;
+    this.times = times;
     this.partCount = partCount;
     this.blockBytes = blockBytes;
     this.sink = sink;
-    this.blocks = codec.listWriter(partCount);
+    this.blocks = codec.listWriter(partCount, times);
   }
 
   /**
@@ -79,7 +82,7 @@ final class BlockEncoder implements AutoCloseable {
   private void writeAlone(int part, @Nullable Object element) {
     Payload encoded;
     try {
-      encoded = codec.pack(new ArrayList<>(Collections.singletonList(element)));
+      encoded = codec.pack(new ArrayList<>(Collections.singletonList(element)), times);
     } catch (RuntimeFailure.Invalid refused) {
       throw new UnencodableException(
           "an element of part %s cannot be stored: %s".formatted(part, refused.getMessage()));

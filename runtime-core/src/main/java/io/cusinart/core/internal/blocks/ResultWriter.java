@@ -3,6 +3,7 @@ package io.cusinart.core.internal.blocks;
 import io.cusinart.api.Parts;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
+import io.cusinart.core.internal.handles.TimeFormat;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
 import java.util.Arrays;
@@ -36,6 +37,7 @@ final class ResultWriter implements AutoCloseable {
   private final BlockStore store;
   private final UserObjectCodec codec;
   private final TaskContext task;
+  private final TimeFormat times;
   private final StoredValue value;
   private final long[] sizes;
   private final CRC32C[] checksums;
@@ -46,6 +48,7 @@ final class ResultWriter implements AutoCloseable {
     this.store = store;
     this.codec = codec;
     this.task = task;
+    this.times = task.service(TimeFormat.class);
     var key = new BlockKey(task.id(), task.attempt(), BlockKey.ALL);
     this.value = new StoredValue(key, partCount, StoredValue.Kind.ORIGINAL);
     this.sizes = new long[partCount];
@@ -58,7 +61,7 @@ final class ResultWriter implements AutoCloseable {
   byte @Nullable [] writeWhole(@Nullable Object result) {
     Payload encoded;
     try {
-      encoded = codec.pack(result);
+      encoded = codec.pack(result, times);
     } catch (RuntimeFailure.Invalid refused) {
       throw new UnencodableException("the result cannot be stored: " + refused.getMessage());
     }
@@ -68,7 +71,7 @@ final class ResultWriter implements AutoCloseable {
 
   /** Reads the elements to their end, and stores them. */
   <E> void writeParts(Parts<E> parts) {
-    try (var blocks = new BlockEncoder(codec, sizes.length, blockBytes, this::append)) {
+    try (var blocks = new BlockEncoder(codec, times, sizes.length, blockBytes, this::append)) {
       parts
           .elements()
           .sequential()

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.api.internal.TemporaryParts;
+import io.cusinart.core.internal.handles.TimeFormat;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
 import java.util.Iterator;
@@ -48,7 +49,12 @@ final class TemporaryValue<E> implements TemporaryParts<E> {
     this.value = new StoredValue(UNPUBLISHED, partCount, StoredValue.Kind.TEMPORARY);
     this.sizes = new long[partCount];
     this.encoder =
-        new BlockEncoder(codec, partCount, blockBytes, (part, block, _) -> append(part, block));
+        new BlockEncoder(
+            codec,
+            TimeFormat.LOCAL,
+            partCount,
+            blockBytes,
+            (part, block, _) -> append(part, block));
   }
 
   @Override

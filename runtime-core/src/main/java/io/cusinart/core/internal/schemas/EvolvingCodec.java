@@ -18,6 +18,9 @@ public interface EvolvingCodec {
    */
   byte[] encode(Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept);
 
+  /** Encodes a set element or map key, in bytes that do not depend on the JDK's zone rules. */
+  byte[] encodeKey(Object key, SchemaRegistry schemas);
+
   /**
    * Decodes an object, and registers the schemas of its classes.
    *
