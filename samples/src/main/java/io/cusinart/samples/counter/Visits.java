@@ -50,12 +50,10 @@ public final class Visits {
 
   static void run(PrintStream out) {
     try (LocalCluster cluster = Cusinart.local(NODES)) {
-      // tag::local
       var _ = cluster.engine().mapAll(new CountVisit(), Collections.nCopies(VISITS, "home"));
 
       StateManager state = cluster.service(StateManager.class);
       long visits = state.pnCounter("visits/home").at(CountVisit.MAJORITY).blocking().get();
-      // end::local
       out.println(VISITS + " tasks: the counter is " + visits);
 
       var _ = cluster.engine().submit(new FailsOnce(), "shop", Options::withRetryOfFailures).join();

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-// tag::service
 /** A sample of a distributed service of one's own: every node answers with its greeting. */
 public final class Greetings implements AutoCloseable {
 
@@ -66,4 +65,3 @@ public final class Greetings implements AutoCloseable {
     }
   }
 }
-// end::service

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every Java block of the README and of the guides is a region of a source that is compiled and
+ * Every Java block of the README and of the manual is a region of a source that is compiled and
  * run: {@code <!-- snippet: CLASS#NAME -->} above the block names it, {@code // tag::NAME} and
  * {@code // end::NAME} mark it. The two are equal but for indentation. A snippet in the Javadoc
  * names its region by the attribute {@code id="CLASS-NAME"}.
@@ -117,10 +117,9 @@ class GuideSnippetsTest {
     List<Block> blocks = blocks("README.md", Files.readAllLines(root().resolve("README.md")));
     var program = new ArrayList<>(blocks.getFirst().code());
     // The last two lines close the try block and the main method.
-    // The peer actor is a file of its own.
+    // The other blocks belong to files of their own.
     blocks.stream()
-        .skip(1)
-        .filter(block -> !block.above().contains("Room#"))
+        .filter(block -> block.above().contains("JavadocExamplesTest#"))
         .forEach(block -> program.addAll(program.size() - 2, block.code()));
     Path source = Files.write(directory.resolve("App.java"), program);
     var errors = new ByteArrayOutputStream();
@@ -156,8 +155,10 @@ class GuideSnippetsTest {
 
   private static List<Path> documents() throws IOException {
     var documents = new ArrayList<>(List.of(root().resolve("README.md")));
-    try (Stream<Path> guides = Files.list(root().resolve("docs/guide"))) {
-      guides.filter(path -> path.toString().endsWith(".md")).sorted().forEach(documents::add);
+    for (String folder : List.of("docs", "docs/guide")) {
+      try (Stream<Path> pages = Files.list(root().resolve(folder))) {
+        pages.filter(path -> path.toString().endsWith(".md")).sorted().forEach(documents::add);
+      }
     }
     return documents;
   }
