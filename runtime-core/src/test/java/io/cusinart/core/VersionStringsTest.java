@@ -73,15 +73,31 @@ final class VersionStringsTest {
   }
 
   @Test
-  void changelogBeginsWithTheVersionAndHasADateIfThatIsReleased() throws IOException {
-    String version = projectVersion();
-    String state = version.endsWith("-SNAPSHOT") ? "unreleased" : "[0-9]{4}-[0-9]{2}-[0-9]{2}";
+  void changelogHasARowAndASectionForEachRelease() throws IOException {
+    List<String> rows = changelogLines("| [");
+    List<String> sections = changelogLines("## Release ");
 
-    assertThat(Files.readAllLines(Golden.root().resolve("CHANGELOG.md")))
-        .filteredOn(line -> line.startsWith("## "))
-        .first()
-        .asString()
-        .matches("## " + Pattern.quote(version.replace("-SNAPSHOT", "")) + " \\(" + state + "\\)");
+    assertThat(rows).isNotEmpty().hasSameSizeAs(sections);
+    for (int i = 0; i < rows.size(); i++) {
+      int release = rows.size() - i;
+      assertThat(rows.get(i)).startsWith("| [" + release + "](#release-" + release + ") |");
+      assertThat(sections.get(i)).isEqualTo("## Release " + release);
+    }
+  }
+
+  @Test
+  void newestReleaseHasTheVersionOfTheBomAndAllOthersHaveADateAndACommit() throws IOException {
+    List<String> rows = changelogLines("| [");
+
+    assertThat(rows.getFirst()).contains("`cusinart " + projectVersion() + "+");
+    assertThat(rows.stream().skip(1))
+        .allMatch(Pattern.compile("\\| [0-9-]{10} [0-9:]{5} \\| [0-9a-f]{8} \\|").asPredicate());
+  }
+
+  private static List<String> changelogLines(String prefix) throws IOException {
+    return Files.readAllLines(Golden.root().resolve("CHANGELOG.md")).stream()
+        .filter(line -> line.startsWith(prefix))
+        .toList();
   }
 
   @Test
