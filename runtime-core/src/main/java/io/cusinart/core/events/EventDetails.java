@@ -7,7 +7,7 @@ import io.cusinart.core.services.HealthIssue;
 /**
  * An event without its time and sequence number. Immutable.
  *
- * @param kind one word; {@code docs/operations.md} lists them
+ * @param kind one word; {@code docs/health-checks.md} lists them
  * @param node name of the node that it concerns
  * @param text one line for operators
  */
