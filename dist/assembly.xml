@@ -33,6 +33,7 @@
         <include>CHANGELOG.md</include>
         <include>docs/**</include>
         <include>examples/*.java</include>
+        <include>examples/tutorial/*</include>
         <include>commit-log/src/main/proto/log/v1/log.proto</include>
         <include>deploy/**</include>
       </includes>
