@@ -40,40 +40,41 @@ markdown_extensions:
 
 # A page that is not listed here must be linked from another page.
 nav:
-  - Start:
+  - Tutorial:
       - Overview: README.md
       - docs/guide/first-steps.md
-      - docs/guide/several-machines.md
-      - docs/guide/edit-and-run.md
-      - docs/guide/programs-on-workers.md
-      - docs/guide/library.md
-      - docs/guide/applications.md
-      - docs/guide/spring-boot.md
-      - docs/comparison.md
-      - docs/glossary.md
-  - Programs:
-      - docs/guide/computations.md
-      - docs/guide/types.md
-      - docs/guide/jobs.md
-      - docs/guide/placement.md
-      - docs/guide/dataflow.md
-      - docs/guide/reading-files.md
-      - docs/guide/tasks-and-state.md
-      - docs/guide/clients.md
-      - docs/guide/cookbook.md
-      - docs/guide/testing.md
-  - State and services:
-      - docs/guide/choosing-state.md
-      - docs/guide/state.md
-      - docs/guide/entities.md
-      - docs/guide/state-machines.md
-      - docs/guide/key-value-store.md
-      - docs/guide/key-value-tour.md
-      - docs/guide/commit-log.md
-      - docs/guide/file-store.md
-      - docs/guide/chat.md
-      - docs/guide/peer-actors.md
-      - docs/guide/services.md
+  - Guides:
+      - Writing programs:
+          - docs/guide/computations.md
+          - docs/guide/types.md
+          - docs/guide/jobs.md
+          - docs/guide/placement.md
+          - docs/guide/dataflow.md
+          - docs/guide/reading-files.md
+          - docs/guide/cookbook.md
+          - docs/guide/testing.md
+      - Running programs:
+          - docs/guide/edit-and-run.md
+          - docs/guide/several-machines.md
+          - docs/guide/programs-on-workers.md
+          - docs/guide/library.md
+          - docs/guide/applications.md
+          - docs/guide/spring-boot.md
+      - State:
+          - docs/guide/choosing-state.md
+          - docs/guide/tasks-and-state.md
+          - docs/guide/state.md
+          - docs/guide/entities.md
+          - docs/guide/state-machines.md
+          - docs/guide/clients.md
+      - Services:
+          - docs/guide/key-value-store.md
+          - docs/guide/key-value-tour.md
+          - docs/guide/commit-log.md
+          - docs/guide/file-store.md
+          - docs/guide/chat.md
+          - docs/guide/peer-actors.md
+          - docs/guide/services.md
   - Operations:
       - docs/checklist.md
       - docs/installation.md
@@ -92,16 +93,39 @@ nav:
       - docs/commands.md
       - docs/settings.md
       - docs/limits.md
-      - docs/failures.md
-      - docs/log-messages.md
-      - docs/client-connections.md
+      - docs/glossary.md
+      - docs/comparison.md
       - CHANGELOG.md
-  - Javadoc: api/index.html
-  - Development:
-      - CONTRIBUTING.md
-      - docs/architecture.md
-      - docs/decisions/README.md
-      - docs/decisions/load-bearing.md
-      - docs/protocols/README.md
-      - docs/upgrading-pekko.md
-      - Benchmarks: benchmarks/README.md
+      - Javadoc: api/index.html
+      - Problems:
+          - docs/failures.md
+          - docs/health-checks.md
+          - docs/log-messages.md
+          - docs/client-connections.md
+          - docs/healing-reference.md
+      - Programs:
+          - docs/what-is-copied.md
+          - docs/task-reference.md
+          - docs/scheduling.md
+          - docs/serialization.md
+          - docs/shipped-code.md
+          - docs/drivers.md
+          - docs/dataset-reference.md
+          - docs/text-files.md
+          - docs/other-libraries.md
+      - State and services:
+          - docs/changing-stored-classes.md
+          - docs/state-reference.md
+          - docs/entity-reference.md
+          - docs/state-machine-reference.md
+          - docs/key-value-reference.md
+          - docs/commit-log-reference.md
+          - docs/file-store-reference.md
+      - Development:
+          - CONTRIBUTING.md
+          - docs/architecture.md
+          - docs/decisions/README.md
+          - docs/decisions/load-bearing.md
+          - docs/protocols/README.md
+          - docs/upgrading-pekko.md
+          - Benchmarks: benchmarks/README.md
