@@ -1,6 +1,7 @@
 package io.cusinart.state.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.state.Consistency;
 import io.cusinart.state.crdt.Bucket;
@@ -217,5 +218,38 @@ final class RepairRulesTest extends LargeStateFixture {
     pass(20_000);
 
     assertThat(counts(2, IN_MEMORY)).isEmpty();
+  }
+
+  @Test
+  void changeThatIsTooLargeForTheLogArrivesBehindASmallOne() {
+    increment(0, ON_DISK);
+    replicas.get(0).log().seal();
+    put(IN_MEMORY, PeerWire.PART_BYTES + 1, Consistency.local());
+    pass(2_000);
+
+    assertThat(replicas.get(2).bucketOf(IN_MEMORY).size()).isOne();
+  }
+
+  @Test
+  void changeIsNotStableWhileAWorkerRepairsItsGap() {
+    ignore(each -> each.from() == 2 && isRead(each));
+    ChangeTracker writer = replicas.get(0).changes();
+    increment(0, IN_MEMORY);
+    replicas.get(0).log().addGap();
+    pass(1_000);
+
+    assertThat(counts(2, IN_MEMORY)).isEmpty();
+    assertThat(writer.stable(writer.writer())).isLessThan(writer.lastChange());
+  }
+
+  @Test
+  void majorityGrowsWithWorkersBeyondTheConfiguredSize() {
+    replicas.add();
+    replicas.add();
+    pass(2_000);
+    ignore(each -> each.to() > 1);
+
+    assertThatThrownBy(() -> put(IN_MEMORY, 1, Consistency.majority(Duration.ofSeconds(1))))
+        .hasStackTraceContaining("Indeterminate");
   }
 }

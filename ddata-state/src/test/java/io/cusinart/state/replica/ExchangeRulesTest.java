@@ -1,0 +1,217 @@
+package io.cusinart.state.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.api.state.Consistency;
+import io.cusinart.state.internal.ChangeTracker;
+import io.cusinart.state.internal.worker.SimulatedSessions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests each rule by which workers save messages and memory, and end their waits. */
+final class ExchangeRulesTest extends LargeStateFixture {
+  private final ChangeTracker writer = replicas.get(0).changes();
+  private final ChangeLog log = replicas.get(0).log();
+  private Duration lastTurn = Duration.ZERO;
+
+  ExchangeRulesTest(@TempDir Path folder) {
+    super(folder);
+  }
+
+  /** Returns the list that collects these requests from now on. */
+  private List<PeerRequest> record(Predicate<SimulatedReplicas.Arrival> which) {
+    var requests = new ArrayList<PeerRequest>();
+    replicas.intercept(each -> {
+      if (which.test(each)) {
+        requests.add(each.request());
+      }
+      return each.serve();
+    });
+    return requests;
+  }
+
+  private ChangeExchange exchange(int worker) {
+    return replicas.lifecycle(worker).exchange().orElseThrow();
+  }
+
+  private CompletableFuture<Boolean> catchUp(int reader) {
+    return replicas
+        .get(reader)
+        .changes()
+        .catchUp(writer.writer(), writer.lastChange())
+        .toCompletableFuture();
+  }
+
+  @Test
+  void changeTakesOneMessageAndOneAnnouncementAndThenLeavesTheLog() {
+    List<PeerRequest> requests = record(each -> each.to() == 2);
+    increment(0, IN_MEMORY);
+    pass(100);
+    assertThat(counts(2, IN_MEMORY)).containsExactly(1L);
+    pass(1_000);
+    assertThat(log.since(0).deltas()).isEmpty();
+
+    replicas.node(1).suspect();
+    pass(1_000);
+    assertThat(requests).hasSize(2);
+  }
+
+  @Test
+  void changeThatIsConfirmedLateIsStillAnnouncedAsStable() {
+    incrementUnseenByWorker2();
+    refuse(_ -> false);
+    pass(3_000);
+    assertThat(replicas.get(1).changes().stable(writer.writer())).isEqualTo(writer.lastChange());
+  }
+
+  @Test
+  void gapIsNotHiddenByAnEarlierChangeInTheLog() {
+    increment(0, ON_DISK);
+    log.seal();
+    increment(0, IN_MEMORY);
+    log.addGap();
+    pass(1_000);
+    assertThat(counts(2, IN_MEMORY)).containsExactly(1L);
+
+    increment(0, IN_MEMORY);
+    pass(1_000);
+    assertThat(counts(2, IN_MEMORY)).containsExactly(2L);
+  }
+
+  @Test
+  void onlyWorkerKeepsNoChangesButSendsLaterOnesToANewWorker() {
+    replicas.kill(1);
+    replicas.kill(2);
+    increment(0, IN_MEMORY);
+    pass(5_000);
+    increment(0, IN_MEMORY);
+    pass(100);
+    assertThat(log.since(0).deltas()).isEmpty();
+
+    replicas.start(2);
+    pass(1_000);
+    increment(0, IN_MEMORY);
+    pass(100);
+    assertThat(counts(2, IN_MEMORY)).containsExactly(3L);
+    assertThat(writer.stable(writer.writer())).isEqualTo(writer.lastChange());
+  }
+
+  @Test
+  void closedExchangeSendsAndPromisesNothing() {
+    incrementUnseenByWorker2();
+    ChangeExchange closed = exchange(0);
+    closed.close();
+    List<PeerRequest> requests = record(each -> each.from() == 0);
+    replicas.add();
+
+    assertThat(closed.stable()).isZero();
+    assertThat(closed.catchUp(-1, 1)).isCompletedWithValue(false);
+    assertThat(cluster.await(closed.repairAll())).isFalse();
+    closed.compareAtIntervals(Duration.ofSeconds(1));
+    pass(2_000);
+    assertThat(requests).isEmpty();
+  }
+
+  @Test
+  void linkToARemovedWorkerStopsRetrying() {
+    ReplicaLink link = exchange(2).link(writer.writer()).orElseThrow();
+    replicas.kill(0);
+    var _ = link.repair().loop().request();
+    pass(10_000);
+    assertThat(link.repair().loop().isIdle()).isTrue();
+  }
+
+  @Test
+  void writerHasItsOwnChangesAndASuspectedOneIsNotAwaited() {
+    incrementUnseenByWorker2();
+    replicas.node(0).suspect();
+    pass(100);
+
+    assertThat(catchUp(0)).isCompletedWithValue(true);
+    assertThat(catchUp(1)).isCompletedWithValue(true);
+    assertThat(catchUp(2)).isCompletedWithValue(false);
+    assertThat(cluster.await(exchange(2).repairAll())).as("all have replied").isFalse();
+  }
+
+  /** Writes buckets that other workers must fetch, and that arrive one at a time in 12 s. */
+  private void openSlowGap() {
+    replicas.intercept(each -> {
+      if (!isRead(each) || each.from() < 2) {
+        return each.serve();
+      }
+      var turn = new CompletableFuture<Void>();
+      lastTurn = Collections.max(List.of(lastTurn, cluster.now())).plusMillis(500);
+      var _ =
+          replicas
+              .get(each.to())
+              .scheduler()
+              .after(lastTurn.minus(cluster.now()), () -> turn.complete(null));
+      return turn.thenCompose(_ -> each.serve());
+    });
+    IntStream.range(0, 24).forEach(i -> increment(0, new Replica.Location("name" + i, false)));
+    log.addGap();
+  }
+
+  @Test
+  void catchUpLastsWhileBucketsArriveButAtMostTenSeconds() {
+    openSlowGap();
+    CompletableFuture<Boolean> arrived = catchUp(2);
+    pass(9_000);
+    assertThat(arrived).isNotDone();
+    pass(1_500);
+    assertThat(arrived).isCompletedWithValue(false);
+  }
+
+  @Test
+  void smallStateIsLeftToGossip() {
+    put(new Replica.Location("ballast", false), 1, Consistency.local());
+    pass(1_000);
+    List<PeerRequest> requests = record(each -> each.request() instanceof ReplicaRequest);
+
+    exchange(2).compareAtIntervals(Duration.ofSeconds(1));
+    replicas.kill(1);
+    pass(5_000);
+    assertThat(requests).isEmpty();
+  }
+
+  @Test
+  void comparisonsPauseWithoutATrustedWorkerAndThenRepeat() {
+    replicas.node(0).suspect();
+    replicas.node(1).suspect();
+    pass(100);
+    exchange(2).compareAtIntervals(Duration.ofSeconds(1));
+    List<PeerRequest> requests = record(each -> each.from() == 2);
+
+    replicas.node(1).trust();
+    pass(3_500);
+    assertThat(requests).hasSize(3);
+  }
+
+  @Test
+  void slowComparisonIsFollowedByALongPause() {
+    cluster.setLatency(Duration.ofMillis(100), Duration.ofMillis(100));
+    List<PeerRequest> requests = record(each -> each.from() == 2);
+    exchange(2).compareAtIntervals(Duration.ofSeconds(1));
+    pass(3_500);
+    assertThat(requests).hasSize(1);
+  }
+
+  @Test
+  void taskGoesOnAsSoonAsTheWritesOfItsTokenArrive() {
+    increment(0, IN_MEMORY);
+    CompletableFuture<Void> visible =
+        SimulatedSessions.of(replicas, 2, _ -> {})
+            .catchUp(SimulatedSessions.of(replicas, 0, _ -> {}).writes());
+    assertThat(visible).isNotDone();
+    pass(20);
+    assertThat(visible).isCompleted();
+  }
+}
