@@ -2,6 +2,7 @@ package io.cusinart.state.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.api.state.Consistency;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
@@ -9,6 +10,8 @@ import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.Peers;
 import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.testkit.services.SimulatedNode;
 import java.nio.file.Path;
@@ -179,6 +182,25 @@ public final class SimulatedReplicas {
             },
             run.replica().executor())
         .toCompletableFuture();
+  }
+
+  /** Begins a change that is too large for the log, which drops those that are sealed with it. */
+  public static void writeOversized(Replica replica) {
+    var name = new Replica.Location("oversized", false);
+    var value = new EncodedValue(new byte[16_000]);
+    var _ =
+        replica.update(
+            name,
+            Consistency.local(),
+            Optional.empty(),
+            builder -> {
+              for (int i = 0; i <= PeerWire.PART_BYTES / value.size(); i++) {
+                builder.put(
+                    new EntryKey(name.name(), 4, new EncodedValue(new byte[] {(byte) i})), value);
+              }
+              return true;
+            },
+            _ -> {});
   }
 
   /** Moves all clocks forward without running a timer, and returns the new time. */

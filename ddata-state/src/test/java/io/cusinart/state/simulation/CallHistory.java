@@ -6,6 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.StateKind;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.testkit.services.SimulatedCluster;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ final class CallHistory {
   private long fingerprint;
   private int reads;
   private int failures;
+  private int awaitedTokens;
 
   CallHistory(SimulatedCluster cluster, Guarantees guarantees) {
     this.cluster = cluster;
@@ -127,6 +129,31 @@ final class CallHistory {
             });
   }
 
+  /**
+   * Passes the token of a write that has ended to a worker, as a task does. The reader must then
+   * have the write, unless it reports a miss, which counts as a failed call.
+   */
+  void passToken(RecordedWrite write, WorkerRun reader, Runnable read) {
+    StateToken token = write.run.session.writes();
+    // A token leaves out what all members have. A new member fetches that when it starts.
+    boolean covered = reader.established || !token.equals(StateToken.NONE);
+    long misses = reader.misses.sum();
+    CompletableFuture<Void> visible = reader.session.catchUp(token);
+    awaitedTokens += visible.isDone() ? 0 : 1;
+    var _ =
+        follow(
+            reader,
+            visible,
+            _ -> {
+              if (reader.misses.sum() > misses) {
+                failures++;
+              } else if (covered && !reader.ended) {
+                reader.known.add(write.effect);
+                read.run();
+              }
+            });
+  }
+
   private <T> CompletionStage<?> follow(
       WorkerRun run, CompletionStage<T> call, Consumer<T> onSuccess) {
     CompletableFuture<Boolean> checked =
@@ -175,6 +202,10 @@ final class CallHistory {
 
   int reads() {
     return reads;
+  }
+
+  int awaitedTokens() {
+    return awaitedTokens;
   }
 
   int failures() {

@@ -98,7 +98,7 @@ final class Guarantees {
 
   /** Records a successful write, which has replaced or removed some others. */
   void onWritten(RecordedWrite write, BitSet replaced) {
-    var effect = new Knowledge();
+    Knowledge effect = write.effect;
     effect.seen().set(write.number);
     (write.removal ? effect.removed() : write.run.known.overwritten()).or(replaced);
     write.run.known.add(effect);

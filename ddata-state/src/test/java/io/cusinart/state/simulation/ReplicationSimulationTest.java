@@ -31,7 +31,9 @@ final class ReplicationSimulationTest {
   @Test
   void everyReadAgreesWithTheWrites() throws IOException {
     for (int i = 0; i < TestSeed.count(8); i++) {
-      assertThat(run(TestSeed.get() + i).reads()).isPositive();
+      CallHistory history = run(TestSeed.get() + i);
+      assertThat(history.reads()).isPositive();
+      assertThat(history.awaitedTokens()).isPositive();
     }
   }
 

@@ -3,7 +3,6 @@ package io.cusinart.state.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.TestSeed;
-import io.cusinart.state.SimulatedWorkers;
 import io.cusinart.state.replica.SimulatedReplicas;
 import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.testkit.services.SimulatedNode;
@@ -165,6 +164,7 @@ final class Scenario {
       workload.call();
       cluster.advance(Duration.ofNanos(random.nextLong(maxPause.toNanos())));
       workload.readInFlight();
+      workload.submitReaders();
       history.throwIfFaulty();
     }
   }
@@ -256,7 +256,7 @@ final class Scenario {
   }
 
   private void onStarted(int worker) {
-    guarantees.onStarted(new WorkerRun(worker, SimulatedWorkers.handlesOf(replicas, worker)));
+    guarantees.onStarted(new WorkerRun(worker, replicas));
   }
 
   /**

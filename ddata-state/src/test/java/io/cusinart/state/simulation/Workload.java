@@ -5,6 +5,7 @@ import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.StateKind;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
+import io.cusinart.state.replica.SimulatedReplicas;
 import io.cusinart.state.simulation.CallHistory.Element;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +46,11 @@ final class Workload {
 
   private final List<Element> inFlight = new ArrayList<>();
   private int lastIndex;
+
+  /** A write that has ended, and that tasks of its worker are about to read. */
+  private record Submission(RecordedWrite write, Element element) {}
+
+  private final List<Submission> submissions = new ArrayList<>();
 
   /** Creates a workload. If it is large, its map is spread, and far above the limit of gossip. */
   Workload(
@@ -121,13 +127,38 @@ final class Workload {
     } else if (random.nextInt(4) == 0) {
       readWhole(run, anyLevel(), element);
     } else {
-      CompletionStage<?> written =
-          random.nextInt(100) < removalPercent
-              ? remove(run, anyLevel(), element)
-              : put(run, anyLevel(), element);
-      inFlight.add(element);
-      var _ = written.thenRun(() -> readBack(element));
+      write(run, element);
     }
+  }
+
+  /** Few writes pass a token, because a reader that waits for one speeds up the replication. */
+  private void write(WorkerRun run, Element element) {
+    boolean oversized = large && random.nextInt(60) == 0;
+    if (oversized) {
+      SimulatedReplicas.writeOversized(run.replica);
+    }
+    CompletionStage<?> written =
+        random.nextInt(100) < removalPercent
+            ? remove(run, anyLevel(), element)
+            : put(run, anyLevel(), element);
+    RecordedWrite write = history.writesTo(element).getLast();
+    inFlight.add(element);
+    var _ = written.thenRun(() -> readBack(element));
+    if (oversized || random.nextInt(5) == 0) {
+      var _ = written.thenRun(() -> submissions.add(new Submission(write, element)));
+    }
+  }
+
+  /** Lets writers submit tasks that read their writes. Most submit several, over time. */
+  void submitReaders() {
+    List<WorkerRun> callers = callers();
+    submissions.removeIf(each -> !callers.contains(each.write().run));
+    for (Submission each : List.copyOf(submissions)) {
+      WorkerRun reader = callers.get(random.nextInt(callers.size()));
+      history.passToken(
+          each.write(), reader, () -> read(reader, Consistency.local(), each.element()));
+    }
+    submissions.removeIf(_ -> random.nextInt(3) == 0);
   }
 
   /** Reads the latest unfinished writes on all workers, where a wrong value may last a moment. */
