@@ -1,9 +1,12 @@
 package io.cusinart.benchmarks.placement;
 
+import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.submission.ExecutorRoute;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A simulated connection between a submitter and a worker, which keeps the order of messages. Not
@@ -20,6 +23,9 @@ final class ModelLink implements ExecutorRoute {
 
   /** The workers whose networks the messages cross. */
   private final List<WorkerPlan> ends;
+
+  /** The attempts that were neither cancelled, nor ended by a reply while their task was open. */
+  final Map<AttemptKey, List<InputRun>> openAttempts = new HashMap<>();
 
   private long freeNanos;
   private long lastRequestNanos;
@@ -58,6 +64,9 @@ final class ModelLink implements ExecutorRoute {
               task.predictedNanos(),
               inputs.getFirst().isMeasured());
       inputs.forEach(input -> input.sent.add(sent));
+      openAttempts.put(task.key(), inputs);
+    } else if (request instanceof Request.Cancel(AttemptKey key)) {
+      openAttempts.remove(key);
     }
     lastRequestNanos =
         deliver(
@@ -67,9 +76,24 @@ final class ModelLink implements ExecutorRoute {
 
   void reply(Reply reply) {
     lastReplyNanos =
-        deliver(
-            Math.max(lastReplyNanos, clock.nanoTime() + drawDelay()),
-            () -> submitter.receive(reply));
+        deliver(Math.max(lastReplyNanos, clock.nanoTime() + drawDelay()), () -> receive(reply));
+  }
+
+  private void receive(Reply reply) {
+    if (endsAttempt(reply)
+        && openAttempts.getOrDefault(reply.key(), List.of()).stream()
+            .anyMatch(input -> input.outcome == null)) {
+      openAttempts.remove(reply.key());
+    }
+    submitter.receive(reply);
+  }
+
+  private static boolean endsAttempt(Reply reply) {
+    return switch (reply) {
+      case Reply.Partial _, Reply.Reported _, Reply.Capacity _ -> false;
+      case Reply.Recalled recalled -> recalled.kept() == 0;
+      default -> true;
+    };
   }
 
   /** Schedules the arrival of a message unless it is lost, and returns its time. */

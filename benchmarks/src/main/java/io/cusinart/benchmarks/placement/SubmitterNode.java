@@ -95,6 +95,17 @@ final class SubmitterNode {
     return new NodeInfo(worker.id, worker.incarnation, "host:1", Set.of(), true, state);
   }
 
+  /**
+   * Returns the inputs of the {@linkplain ModelLink#openAttempts open attempts} on live workers.
+   */
+  List<InputRun> inputsOfOpenAttempts() {
+    return links.values().stream()
+        .filter(link -> link.worker.isAlive())
+        .flatMap(link -> link.openAttempts.values().stream())
+        .flatMap(List::stream)
+        .toList();
+  }
+
   /** Applies the answers to one round of health checks. */
   void checkHealth() {
     for (ModelLink link : links.values()) {

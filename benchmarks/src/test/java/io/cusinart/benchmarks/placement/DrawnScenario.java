@@ -12,6 +12,7 @@ import io.cusinart.benchmarks.placement.JobPlan.Input;
 import io.cusinart.benchmarks.placement.WorkerPlan.Fault;
 import io.cusinart.benchmarks.placement.WorkerPlan.Kind;
 import io.cusinart.core.submission.TaskGroup;
+import io.cusinart.core.task.RetryBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -79,6 +80,11 @@ final class DrawnScenario {
               List.of(
                   List.of(first), List.of(first, first), List.of(first, drawJob("second" + i))));
       cluster.addProgram(random.nextInt(2), i == 0 ? 0 : random.nextLong(spanNanos), jobs);
+    }
+    if (!oneIn(3)) {
+      // A drawn cluster hardly ever uses up the default reserve.
+      int reserve = oneOf(List.of(1, 1, 3));
+      cluster.moveBudgets = () -> new RetryBudget(0, reserve);
     }
     return cluster;
   }

@@ -4,6 +4,7 @@ import static io.cusinart.benchmarks.placement.EventClock.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.cusinart.core.task.RetryBudget;
 import io.cusinart.core.task.TaskOutcome;
 import io.cusinart.core.task.TaskStateMachine;
 import java.util.HashSet;
@@ -35,8 +36,17 @@ final class DrawnScenariosTest {
         .isEmpty();
   }
 
-  private static ClusterModel runAndCheck(long seed) {
+  private static ClusterModel drawWithDefaultBudget(long seed) {
     ClusterModel cluster = DrawnScenario.draw(seed);
+    cluster.moveBudgets = () -> new RetryBudget(0);
+    return cluster;
+  }
+
+  private static ClusterModel runAndCheck(long seed) {
+    return runAndCheck(DrawnScenario.draw(seed), seed);
+  }
+
+  private static ClusterModel runAndCheck(ClusterModel cluster, long seed) {
     String repeat = describeRepetition(seed);
     assertThatCode(cluster::run).as(repeat).doesNotThrowAnyException();
     assertThat(
@@ -98,6 +108,15 @@ final class DrawnScenariosTest {
   @ValueSource(longs = {1798797881787L, 1798797885299L, 1798800003411L, 1798800009824L, 20271207L})
   void rareScenariosPassAllChecks(long seed) {
     assertThat(runAndCheck(seed).jobs).isNotEmpty();
+    assertThat(runAndCheck(drawWithDefaultBudget(seed), seed).jobs).isNotEmpty();
+  }
+
+  /** The budget changes the events of these scenarios, because it postpones some of their moves. */
+  @ParameterizedTest
+  @ValueSource(longs = {67, 183})
+  void scenariosThatUseUpTheirRetryBudgetPassAllChecks(long seed) {
+    assertThat(runAndCheck(seed).clock.trace())
+        .isNotEqualTo(drawWithDefaultBudget(seed).run().clock.trace());
   }
 
   private static List<Long> traces() {

@@ -31,6 +31,7 @@ final class OutcomeChecks {
           }
         });
     for (SubmitterNode submitter : cluster.submitters) {
+      submitter.inputsOfOpenAttempts().forEach(input -> found.add("uncancelled attempt: " + input));
       for (NodeView worker : submitter.dependencies.views().view().nodes()) {
         if (submitter.dependencies.outstanding().tasksOn(worker.info().incarnation()) != 0) {
           found.add("work is still charged: " + worker.info().id());
