@@ -145,7 +145,7 @@ final class AvoidanceTest {
 
   @Test
   void aWorkerReturnsWithinTenSecondsAfterAFaultOfAnHour() {
-    call(36_000, 100, worker -> worker == 1);
+    call(720, 5_000, worker -> worker == 1);
     assertThat(submitter.failures.avoided())
         .extracting(AvoidedNode::incarnation)
         .containsExactly(1L);

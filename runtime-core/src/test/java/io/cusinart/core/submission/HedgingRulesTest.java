@@ -1,0 +1,92 @@
+package io.cusinart.core.submission;
+
+import static io.cusinart.core.submission.SteppedSubmitter.NAME;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests each rule by which an attempt gets a hedge, or does not. */
+final class HedgingRulesTest extends SweepFixture {
+
+  private void sendAndAddWorker() {
+    send(PLAIN.withHedging());
+    submitter.workers(1, 2);
+  }
+
+  private long hedgesAfter(long millis) {
+    sweepAfter(millis);
+    return submitter.tasks.hedges();
+  }
+
+  @Test
+  void taskWithoutAnyRunTimeIsNeverHedged() {
+    sendAndAddWorker();
+    assertThat(hedgesAfter(40_000)).isZero();
+  }
+
+  @Test
+  void attemptThatWasSentBeforeAnyMeasurementIsHedgedAfterThreeRunTimes() {
+    sendAndAddWorker();
+    measure(2_000);
+    assertThat(hedgesAfter(5_000)).isZero();
+    assertThat(hedgesAfter(2_000)).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void taskWithoutHedgingIsNotOverdueAfterThreeRunTimes(boolean measuredFirst) {
+    if (measuredFirst) {
+      measure(1_000);
+    }
+    send(PLAIN);
+    measure(1_000);
+    sweepAfter(5_000);
+    assertThat(submitter.failures.of(NAME)).isNull();
+  }
+
+  @Test
+  void budgetOfZeroForbidsEvenTheHedgeOfAStalledAttempt() {
+    submitter.tasks.hedgeBudget(0);
+    measure(100);
+    sendAndAddWorker();
+    assertThat(hedgesAfter(40_000)).isZero();
+  }
+
+  /** Takes the tokens that would be there after this time, and sweeps then. */
+  private long hedgesWithoutBudgetAfter(long millis) {
+    submitter.pass(millis);
+    IntStream.range(0, 100).forEach(_ -> submitter.tasks.parts.hedges.withdraw(submitter.tick()));
+    return hedgesAfter(0);
+  }
+
+  @Test
+  void stalledAttemptIsHedgedAlthoughTheBudgetIsUsedUp() {
+    measure(100);
+    sendAndAddWorker();
+    assertThat(hedgesWithoutBudgetAfter(29_000)).isZero();
+    assertThat(hedgesWithoutBudgetAfter(1_000)).isOne();
+  }
+
+  @Test
+  void attemptOnAnOutlierIsHedgedAlthoughTheBudgetIsUsedUp() {
+    submitter.tasks.hedgeBudget(0.1);
+    measure(100);
+    sendAndAddWorker();
+    IntStream.range(0, 3).forEach(_ -> submitter.failures.overdue(NAME, 1, submitter.tick()));
+    submitter.failures.succeeded(NAME, 2, submitter.tick());
+    assertThat(hedgesWithoutBudgetAfter(1_000)).isOne();
+  }
+
+  @Test
+  void newTasksRefillTheBudget() {
+    submitter.tasks.hedgeBudget(1);
+    measure(100);
+    sendAndAddWorker();
+    assertThat(hedgesWithoutBudgetAfter(1_000)).isZero();
+    send(PLAIN.withHedging());
+    assertThat(hedgesAfter(0)).isOne();
+  }
+}

@@ -1,0 +1,106 @@
+package io.cusinart.core.submission;
+
+import static io.cusinart.core.submission.SteppedSubmitter.MILLI;
+import static io.cusinart.core.submission.SteppedSubmitter.NAME;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.api.Target;
+import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Request;
+import io.cusinart.core.submission.SteppedSubmitter.Sent;
+import io.cusinart.core.task.AttemptResult;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests each rule by which a submitter recalls attempts, and reports its backlog. */
+final class RecallRulesTest extends SweepFixture {
+
+  private List<AttemptKey> recalled() {
+    return submitter.requests(Request.Recall.class).stream().map(Request.Recall::key).toList();
+  }
+
+  private List<Request.Backlog> reports() {
+    return submitter.requests(Request.Backlog.class);
+  }
+
+  @Test
+  void queuedInputIsRecalledOnceAfterATenthOfItsTimeout() {
+    Sent input = send(PLAIN);
+    reportQueue();
+    sweepAfter(9_700);
+    assertThat(recalled()).isEmpty();
+
+    sweepAfter(100);
+    sweepAfter(100);
+    assertThat(recalled()).containsExactly(input.key());
+  }
+
+  @Test
+  void singleTaskKeepsItsPlaceInAQueue() {
+    terms = PendingTask.Terms.PLAIN;
+    send(PLAIN);
+    reportQueue();
+    sweepAfter(20_000);
+    assertThat(recalled()).isEmpty();
+  }
+
+  @Test
+  void inputStaysOnAWorkerWithoutAQueue() {
+    send(PLAIN);
+    sweepAfter(20_000);
+    assertThat(recalled()).isEmpty();
+  }
+
+  @Test
+  void lateBatchIsRecalledWithoutAQueue() {
+    Sent batch = sendBatchOfTwo(PLAIN);
+    sweepAfter(50);
+    assertThat(recalled()).isEmpty();
+    sweepAfter(50);
+    assertThat(recalled()).containsExactly(batch.key());
+  }
+
+  @Test
+  void avoidedWorkerKeepsItsPinnedTasksAndIsAskedOnceForTheOthers() {
+    send(PLAIN.withTarget(Target.node("w1")));
+    Sent batch = sendBatchOfTwo(PLAIN);
+    submitter.tasks.submit(create(PLAIN.withTarget(Target.node("w1"))));
+    submitter.workers(1, 2);
+
+    for (int round = 0; round < 2; round++) {
+      submitter.failures.succeeded(NAME, 1, submitter.tick());
+      IntStream.range(0, 3).forEach(_ -> submitter.failures.overdue(NAME, 1, submitter.tick()));
+      sweepAfter(0);
+      assertThat(recalled()).containsExactly(batch.key());
+    }
+  }
+
+  @Test
+  void backlogIsReportedOnceASecondAndOnceMoreWhenNothingWaits() {
+    Sent input = send(PLAIN);
+    sweepAfter(200);
+    sweepAfter(900);
+    assertThat(reports()).hasSize(1);
+    sweepAfter(100);
+    assertThat(reports()).hasSize(2);
+
+    submitter.reply(input, new AttemptResult.Returned(), MILLI);
+    sweepAfter(1_000);
+    sweepAfter(1_000);
+    assertThat(reports()).hasSize(3);
+  }
+
+  @Test
+  void capacityCountsOnlyWhileAMemberKeepsReportingIt() {
+    Sent input = send(PLAIN);
+    reportQueue();
+    submitter.report(7, QUEUE);
+    assertThat(submitter.windows.hasQueue(7, false)).isFalse();
+
+    submitter.reply(input, new AttemptResult.Returned(), MILLI);
+    sweepAfter(1_000);
+    submitter.report(1, QUEUE);
+    assertThat(submitter.windows.hasQueue(1, false)).isFalse();
+  }
+}
