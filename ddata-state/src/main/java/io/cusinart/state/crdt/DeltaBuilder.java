@@ -163,7 +163,7 @@ public final class DeltaBuilder {
    * name keeps its kind until it is {@linkplain #undeclare deleted} or expires.
    */
   public void declareIfEmptied(EntryKey name) {
-    if (removesAnyValue(name) || !hasValuesLeft(name)) {
+    if (mayBeEmptied(name)) {
       declare(name, author.expiresAtMillis());
     }
   }
@@ -178,25 +178,28 @@ public final class DeltaBuilder {
     }
   }
 
-  private boolean removesAnyValue(EntryKey name) {
-    return changed.entrySet().stream()
-        .anyMatch(each ->
-            each.getKey().hasSameNameAndKind(name)
-                && !isLive(each.getValue())
-                && before.get(each.getKey()).filter(store -> isLive(store.writes())).isPresent());
+  private boolean mayBeEmptied(EntryKey name) {
+    boolean hasChangedValue = false;
+    for (var each : changed.entrySet()) {
+      if (!each.getKey().hasSameNameAndKind(name)) {
+        continue;
+      }
+      if (isLive(each.getValue())) {
+        hasChangedValue = true;
+      } else if (isLive(before.get(each.getKey()).orElse(DotStore.EMPTY).writes())) {
+        return true;
+      }
+    }
+    return !hasChangedValue && !hasUnchangedValue(name);
   }
 
-  private boolean hasValuesLeft(EntryKey name) {
-    return changed.entrySet().stream()
-            .anyMatch(each -> each.getKey().hasSameNameAndKind(name) && isLive(each.getValue()))
-        || before
-            .find(
-                name.name(),
-                (key, store) ->
-                    key.hasSameNameAndKind(name)
-                        && !changed.containsKey(key)
-                        && isLive(store.writes()))
-            .isPresent();
+  private boolean hasUnchangedValue(EntryKey name) {
+    return before
+        .find(
+            name.name(),
+            (key, store) ->
+                key.hasSameNameAndKind(name) && !changed.containsKey(key) && isLive(store.writes()))
+        .isPresent();
   }
 
   private boolean isLive(List<Write> writes) {

@@ -118,6 +118,11 @@ public record DotStore(List<Write> writes) {
 
   /** Merges two stores under the same key. Returns this object if the other has nothing new. */
   DotStore join(CausalContext context, DotStore other, CausalContext otherContext) {
+    if (writes.size() == 1 && other.writes.size() == 1 && order(0, other, 0) == 0) {
+      // Each increment joins its count with the unsent one.
+      Write write = join(writes.getFirst(), other.writes.getFirst());
+      return write.equals(writes.getFirst()) ? this : new DotStore(List.of(write));
+    }
     var joined = new ArrayList<Write>(Math.max(writes.size(), other.writes.size()));
     int i = 0;
     int j = 0;
