@@ -37,6 +37,7 @@ public final class CusinartCounts {
 
   private static final int INITIAL_ELEMENTS = 20_000;
   private static final int ADDS = 100;
+  private static final int INCREMENTS = 200;
 
   private static final int MEMBERS = 40_000;
   private static final int COMMANDS = 128;
@@ -88,6 +89,7 @@ public final class CusinartCounts {
                 ADDS,
                 count -> run(new AddElements("/new/"), count),
                 count -> run(new RemoveElements("/new/"), count)),
+            new Workload("increment", INCREMENTS, count -> run(new Increment(), count)),
             new Workload("entity-command", COMMANDS, this::sendCommands),
             new Workload("dataset-partition", PARTITIONS, count -> readPrices(prices, count))));
   }
@@ -127,6 +129,17 @@ public final class CusinartCounts {
     @Override
     public Long execute(Integer input, TaskContext task) {
       return 0L;
+    }
+  }
+
+  record Increment() implements DistributedComputation<Integer, Integer> {
+    @Override
+    public Integer execute(Integer count, TaskContext task) {
+      var visits = task.state().pnCounter("visits").blocking();
+      for (int i = 0; i < count; i++) {
+        visits.increment();
+      }
+      return count;
     }
   }
 
