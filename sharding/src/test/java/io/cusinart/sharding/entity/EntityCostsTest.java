@@ -87,6 +87,22 @@ final class EntityCostsTest {
 
   @Test
   void leaderThatLacksTheTypeLogsOnlyTheFirstRequest() {
+    EntityType<String, String> alarms = declareOnNewCaller();
+    IntStream.range(0, 10).forEach(i -> cluster.await(alarms.ask("a" + i % 3, "")));
+
+    assertThat(logEntries).isEqualTo(11);
+    assertThat(queried).hasSize(10);
+  }
+
+  @Test
+  void concurrentCommandsOfOneProgramDoNotConflict() {
+    EntityType<String, String> alarms = declareOnNewCaller();
+    Stream.generate(() -> alarms.ask("a", "")).limit(10).toList().forEach(cluster::await);
+
+    assertThat(logEntries).as("a declined request, and a save for each command").isEqualTo(11);
+  }
+
+  private EntityType<String, String> declareOnNewCaller() {
     var definition =
         new EntityDefinition<>(
             "alarm",
@@ -100,10 +116,6 @@ final class EntityCostsTest {
             node.scheduler(),
             Duration.ofSeconds(10),
             () -> CompletableFuture.completedStage(null));
-    var alarms = new StoredEntities<>(definition, catalog, client, Duration.ofHours(1));
-    IntStream.range(0, 10).forEach(i -> cluster.await(alarms.ask("a" + i % 3, "")));
-
-    assertThat(logEntries).isEqualTo(11);
-    assertThat(queried).hasSize(10);
+    return new StoredEntities<>(definition, catalog, client, Duration.ofHours(1));
   }
 }
