@@ -46,6 +46,14 @@ record DemoPlan(int nodes, long below, Optional<String> victim) {
     return IntStream.rangeClosed(1, nodes).mapToObj(number -> "node-" + number).toList();
   }
 
+  /**
+   * Divides the machine's processors among the nodes that are not killed. More threads would only
+   * make each task take longer, including those that are repeated after the kill.
+   */
+  int threadsPerNode(int processors) {
+    return Math.ceilDiv(processors, victim.isPresent() ? nodes - 1 : nodes);
+  }
+
   List<Range> ranges() {
     return Ranges.split(below, PARTS);
   }

@@ -68,7 +68,6 @@ final class DemoRun {
     NodeProcessCommands commands = commands(directory);
     LocalClusterSettings settings =
         LocalClusterSettings.of(plan.nodes(), directory, commands)
-            .withFirstRestartDelay(Duration.ZERO)
             .withOut(view::event)
             .withListener(this::onEvent);
     view.event(String.format(Locale.ROOT, "starting %d nodes, a JVM each", plan.nodes()));
@@ -91,7 +90,9 @@ final class DemoRun {
   }
 
   private NodeProcessCommands commands(Path directory) {
-    var plain = new NodeProcessCommands(List.of("-Xmx256m"));
+    int threads = plan.threadsPerNode(Runtime.getRuntime().availableProcessors());
+    var plain =
+        new NodeProcessCommands(List.of("-Xmx256m", "-Dcusinart.execution.cpu-threads=" + threads));
     if (!tls) {
       return plain;
     }
