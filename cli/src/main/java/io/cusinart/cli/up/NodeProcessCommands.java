@@ -14,7 +14,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -136,7 +135,8 @@ public final class NodeProcessCommands implements NodeCommandFactory {
             .plusJvmArgs(JvmTuning.forNode(options, moreArgs))
             // Keeps machine code for one CPU model out of AOT caches; see the launcher.
             .plusJvmArgs("-XX:-AOTAdapterCaching");
-    boolean cached = JvmTuning.allowsCompactHeaders(options) && !CollectorPolicy.needsFullPointers(options);
+    boolean cached =
+        JvmTuning.allowsCompactHeaders(options) && !CollectorPolicy.needsFullPointers(options);
     return (cached ? plain.withAotCache() : plain)
         .plusJvmArgs(
             restart

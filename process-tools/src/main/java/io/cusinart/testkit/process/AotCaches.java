@@ -118,7 +118,8 @@ final class AotCaches {
               .withJava(command.java())
               .withClassPath(command.classPath())
               .quickJvm()
-              .plusJvmArgs("-XX:AOTCacheOutput=" + temporary, COMPACT_HEADERS, "-Dpekko.loglevel=ERROR");
+              .plusJvmArgs(
+                  "-XX:AOTCacheOutput=" + temporary, COMPACT_HEADERS, "-Dpekko.loglevel=ERROR");
       if (group.start(training).awaitExit(TRAINING_TIMEOUT) == 0 && Files.exists(temporary)) {
         Files.move(temporary, cache, StandardCopyOption.ATOMIC_MOVE);
         return;
