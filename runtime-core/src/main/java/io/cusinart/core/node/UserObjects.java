@@ -27,8 +27,8 @@ record UserObjects(UserObjectCodec codec, boolean isShipped) implements ObjectCo
   }
 
   @Override
-  public byte[] encodeKey(Object key, SchemaRegistry schemas) {
-    return codec.encodeKey(key, schemas);
+  public byte[] encodeWithLocalTimes(Object value, SchemaRegistry schemas) {
+    return codec.encodeWithLocalTimes(value, schemas);
   }
 
   @Override

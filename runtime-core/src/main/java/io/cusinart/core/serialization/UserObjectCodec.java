@@ -182,11 +182,11 @@ public final class UserObjectCodec {
     return bytes;
   }
 
-  /** See {@link EvolvingCodec#encodeKey}. Blocks if the registry does. */
-  public byte[] encodeKey(Object key, SchemaRegistry schemas) {
-    KryoSession session = acquireSession(TimeFormat.UTC);
+  /** See {@link EvolvingCodec#encodeWithLocalTimes}. Blocks if the registry does. */
+  public byte[] encodeWithLocalTimes(Object value, SchemaRegistry schemas) {
+    KryoSession session = acquireSession(TimeFormat.LOCAL);
     session.schemas().beginWrite(schemas, null);
-    return requireNoResults(packWith(session, key)).bytes();
+    return requireNoResults(packWith(session, value)).bytes();
   }
 
   private Payload packWith(KryoSession session, @Nullable Object value) {

@@ -126,8 +126,8 @@ final class CollectionUpdate<K> {
   }
 
   private void add(K element, @Nullable Object value) {
-    EncodedValue encoded = update.writeElement(element);
     long tag = ElementHash.tagOf(element);
+    EncodedValue encoded = update.writeElement(element, tag);
     if (value == null) {
       puts.add(new ElementChanges.Put(encoded, tag, EncodedValue.EMPTY));
     } else {

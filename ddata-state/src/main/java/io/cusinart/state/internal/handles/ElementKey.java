@@ -50,9 +50,9 @@ public record ElementKey(
    * @throws RuntimeFailure.Invalid if its class is not allowed, or it is too large
    */
   public static ElementKey of(ValueCodec values, Object element) {
-    EncodedValue encoded = values.encodeKey(element);
-    int hash = EncodedValue.hashOf(element);
     ElementHash hashed = ElementHash.of(element);
+    EncodedValue encoded = values.encodeKey(element, hashed.tag());
+    int hash = EncodedValue.hashOf(element);
     return new ElementKey(
         encoded,
         hashed.tag(),

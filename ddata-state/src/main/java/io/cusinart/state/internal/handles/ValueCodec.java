@@ -1,5 +1,6 @@
 package io.cusinart.state.internal.handles;
 
+import io.cusinart.state.crdt.internal.ElementTag;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.schemas.EditedClassException;
 import io.cusinart.core.internal.schemas.EvolvingCodec;
@@ -30,18 +31,6 @@ public record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
         objects instanceof EvolvingCodec evolving
             ? evolving.encode(value, schemas, kept)
             : objects.encode(value);
-    return requireFits(value, bytes);
-  }
-
-  /** Encodes a set element or map key. */
-  EncodedValue encodeKey(Object key) {
-    Objects.requireNonNull(key, "value");
-    return objects instanceof EvolvingCodec evolving
-        ? requireFits(key, evolving.encodeKey(key, schemas))
-        : encode(key);
-  }
-
-  private static EncodedValue requireFits(Object value, byte[] bytes) {
     if (bytes.length > StateContext.MAX_VALUE_BYTES) {
       throw new RuntimeFailure.Invalid(
           "a value of %s takes %d bytes encoded, more than %d; split it over several names, or store a reference to it"
@@ -49,6 +38,21 @@ public record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
                   value.getClass().getSimpleName(), bytes.length, StateContext.MAX_VALUE_BYTES));
     }
     return new EncodedValue(bytes);
+  }
+
+  /**
+   * Encodes a set element or map key. One that does not equal its copy is found by its bytes, which
+   * must therefore be those that earlier releases have stored.
+   *
+   * @param tag its {@link ElementTag}
+   */
+  EncodedValue encodeKey(Object key, long tag) {
+    EncodedValue encoded = encode(key);
+    if (tag != ElementTag.NONE || !(objects instanceof EvolvingCodec evolving)) {
+      return encoded;
+    }
+    var local = new EncodedValue(evolving.encodeWithLocalTimes(key, schemas));
+    return local.equals(encoded) || isEqual(key, EncodedValue.hashOf(key), encoded) ? encoded : local;
   }
 
   /**

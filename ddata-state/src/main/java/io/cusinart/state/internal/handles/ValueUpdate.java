@@ -71,12 +71,12 @@ final class ValueUpdate {
    * Encodes a new set element or map key. It keeps no components, because the newer build would not
    * find it under the hash that this build computes.
    */
-  EncodedValue writeElement(Object element) {
+  EncodedValue writeElement(Object element, long tag) {
     if (matcher != null) {
       Map<Object, List<UnknownComponent>> kept = matcher.addResult(element, null);
       encodings.add(() -> erase(kept, "it is part of a new set element or map key"));
     }
-    return values.encodeKey(element);
+    return values.encodeKey(element, tag);
   }
 
   /**

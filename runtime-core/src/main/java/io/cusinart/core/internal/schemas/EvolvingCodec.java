@@ -18,8 +18,8 @@ public interface EvolvingCodec {
    */
   byte[] encode(Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept);
 
-  /** Encodes a set element or map key, in bytes that do not depend on the JDK's zone rules. */
-  byte[] encodeKey(Object key, SchemaRegistry schemas);
+  /** Encodes an object with its times in the format of earlier releases, which has no offset. */
+  byte[] encodeWithLocalTimes(Object value, SchemaRegistry schemas);
 
   /**
    * Decodes an object, and registers the schemas of its classes.

@@ -1,0 +1,38 @@
+package io.cusinart.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.internal.schemas.EvolvingCodec;
+import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.internal.handles.ElementKey;
+import io.cusinart.state.internal.handles.SchemaStore;
+import io.cusinart.state.internal.handles.ValueCodec;
+import java.time.ZonedDateTime;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("cluster")
+final class ZonedKeysTest {
+
+  @Test
+  void keysOfEarlierReleasesAreFoundWithAndWithoutEquals() {
+    var time = ZonedDateTime.parse("2026-07-01T12:00+02:00[Europe/Berlin]");
+    try (var cluster = Cusinart.local(1)) {
+      Cusinart node = cluster.node(0);
+      var objects = (EvolvingCodec) node.services().objects();
+      var schemas = new SchemaStore(() -> ReplicatedState.start(node), () -> false);
+      var values = new ValueCodec(node.services().objects(), schemas);
+
+      for (Object key : List.of(time, List.of(time), new ZonedDateTime[] {time})) {
+        var stored = new EncodedValue(objects.encodeWithLocalTimes(key, schemas));
+
+        assertThat(values.encode(key)).isNotEqualTo(stored);
+        assertThat(ElementKey.of(values, key).matches(stored)).as("%s", key).isTrue();
+      }
+      // Earlier releases can read this format.
+      assertThat(ElementKey.of(values, time).encoded()).isEqualTo(values.encode(time));
+    }
+  }
+}
