@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,7 @@ final class ExchangeRulesTest extends LargeStateFixture {
 
   @Test
   void changeTakesOneMessageAndOneAnnouncementAndThenLeavesTheLog() {
+    pass(2_200);
     List<PeerRequest> requests = record(each -> each.to() == 2);
     increment(0, IN_MEMORY);
     pass(100);
@@ -70,6 +72,26 @@ final class ExchangeRulesTest extends LargeStateFixture {
     refuse(_ -> false);
     pass(3_000);
     assertThat(replicas.get(1).changes().stable(writer.writer())).isEqualTo(writer.lastChange());
+  }
+
+  @Test
+  void newWorkerIsStartingUntilItHasConfirmedTheEarlierChanges() {
+    assertThat(exchange(2).trusted()).noneMatch(exchange(2)::isStarting);
+    pass(2_000);
+    replicas.add();
+    pass(1_000);
+
+    assertThat(exchange(0).trusted()).hasSize(3).noneMatch(exchange(0)::isStarting);
+    assertThat(writer.stable(writer.writer())).isEqualTo(writer.lastChange());
+  }
+
+  @Test
+  void changeOfTheMembersRemovesThousandsOfFormerWriters() {
+    ChangeNumbers numbers = replicas.get(0).numbers();
+    LongStream.range(-2_001, 0).forEach(each -> numbers.from(each).record(0, 1));
+    replicas.node(1).suspect();
+    pass(100);
+    assertThat(numbers.has(-1, 1)).isFalse();
   }
 
   @Test
@@ -117,6 +139,7 @@ final class ExchangeRulesTest extends LargeStateFixture {
     assertThat(cluster.await(closed.repairAll())).isFalse();
     closed.compareAtIntervals(Duration.ofSeconds(1));
     pass(2_000);
+    assertThat(closed.trusted()).hasSize(2);
     assertThat(requests).isEmpty();
   }
 
@@ -196,6 +219,20 @@ final class ExchangeRulesTest extends LargeStateFixture {
   }
 
   @Test
+  void failedComparisonIsRepeatedWithoutALongPause() {
+    cluster.setLatency(Duration.ofMillis(200), Duration.ofMillis(200));
+    refuse(_ -> true);
+    exchange(2).compareAtIntervals(Duration.ofSeconds(2));
+    pass(300);
+    refuse(_ -> false);
+    pass(1_700);
+
+    List<PeerRequest> requests = record(each -> each.from() == 2);
+    pass(1_000);
+    assertThat(requests).hasSize(1);
+  }
+
+  @Test
   void slowComparisonIsFollowedByALongPause() {
     cluster.setLatency(Duration.ofMillis(100), Duration.ofMillis(100));
     List<PeerRequest> requests = record(each -> each.from() == 2);
@@ -206,6 +243,7 @@ final class ExchangeRulesTest extends LargeStateFixture {
 
   @Test
   void taskGoesOnAsSoonAsTheWritesOfItsTokenArrive() {
+    ignore(LargeStateFixture::isRead);
     increment(0, IN_MEMORY);
     CompletableFuture<Void> visible =
         SimulatedSessions.of(replicas, 2, _ -> {})

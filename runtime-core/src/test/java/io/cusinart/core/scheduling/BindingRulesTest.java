@@ -123,6 +123,48 @@ final class BindingRulesTest {
         .contains(55L);
   }
 
+  private int countCompared(TaskRequest request) {
+    var demand = new Demand(request, LANE, Position.ALONE, false);
+    Decision decision = binding.place(scheduler, view, demand, random).orElseThrow();
+    return ((Decision.Chosen) decision).evidence().scored().size();
+  }
+
+  @Test
+  void largeClusterIsSampledUnlessTheTaskDeclaresMemory() {
+    view = workers(9);
+    assertThat(countCompared(TASK)).isEqualTo(3);
+    assertThat(placeNow(TASK).evidence().scored()).hasSize(3);
+    assertThat(countCompared(Views.request(TASK.cost().withMemoryBytes(1), Target.anywhere())))
+        .isEqualTo(9);
+  }
+
+  @Test
+  void roundRobinVisitsEveryWorkerOfALargeCluster() {
+    view = workers(9);
+    scheduler = TaskScheduler.create(Views.settings("round-robin"));
+    assertThat(IntStream.range(0, 9).mapToObj(_ -> place(TASK))).doesNotHaveDuplicates();
+    assertThat(IntStream.range(0, 9).mapToObj(_ -> placeNow(TASK).node())).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void hedgeWithoutAnEligibleWorkerIsNotPlaced() {
+    assertThat(binding.placeNow(scheduler, workers(0), TASK, random))
+        .isInstanceOf(Decision.NoNode.class);
+  }
+
+  @Test
+  void computationIsRestrictedOnceItsGrowthLimitHoldsATask() {
+    occupy(1);
+    windows.report(2, new WorkerWindows.Pool(64, 1, 0), IDLE);
+    assertThat(place(TASK)).contains(2L);
+    assertThat(binding.isRestricted(NAME)).isFalse();
+
+    occupy(2);
+    occupy(2);
+    assertThat(place(TASK)).isEmpty();
+    assertThat(binding.isRestricted(NAME)).isTrue();
+  }
+
   @Test
   void workerIsDoubtfulOnlyAfterItsOwnFailure() {
     failures.succeeded(NAME, 1, now);

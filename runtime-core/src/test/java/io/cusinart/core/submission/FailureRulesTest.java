@@ -128,6 +128,48 @@ final class FailureRulesTest extends SweepFixture {
   }
 
   @Test
+  void taskForTheOwnerOfAKeyIsNoEvidence() {
+    assertThat(FailureMonitor.isEvidence(create(PLAIN.withTarget(Target.ownerOf("k"))))).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void failedBatchIsEvidenceUnlessItsElementsWereCounted(boolean deferred) {
+    Sent batch = sendBatchOfTwo(PLAIN);
+    if (deferred) {
+      var flaw = new Reply.Flaw("IOException", "", "");
+      requireNonNull(batch.entry().batch).deferred().add(0, 1, new NodeId("w1"), flaw);
+    }
+    fail(batch, 0);
+    assertThat(evidence().isEmpty()).isEqualTo(deferred);
+  }
+
+  @Test
+  void lateRepliesOfASuspectedWorkerAreNoEvidence() {
+    Sent single = send(PLAIN);
+    Sent batch = sendBatchOfTwo(PLAIN);
+    submitter.tasks.nodeSuspected(1);
+
+    fail(single, 0);
+    endElements(batch, 1, List.of(new Reply.Flaw("IOException", "", "")));
+    assertThat(evidence()).isEmpty();
+  }
+
+  @Test
+  void overdueAttemptTimesOutAfterItsWorkerWasCleared() {
+    terms = termsOf(TaskGroup.Kind.MAP_ALL);
+    measure(100);
+    Sent hanging = send(PLAIN);
+    sweepAfter(2_000);
+    submitter.reply(send(PLAIN), new AttemptResult.Returned(), 100 * MILLI);
+    assertThat(submitter.tasks.parts.failures.isOnOutlier(hanging.entry(), 0)).isFalse();
+
+    sweepAfter(100_000);
+    assertThat(hanging.entry().machine.isCancelled()).isTrue();
+    assertThat(evidence()).isEmpty();
+  }
+
+  @Test
   void timeoutOfAPinnedTaskIsNoEvidence() {
     terms = termsOf(TaskGroup.Kind.MAP_ALL);
     send(PINNED);

@@ -2,16 +2,21 @@ package io.cusinart.core.submission;
 
 import static io.cusinart.core.submission.SteppedSubmitter.MILLI;
 import static io.cusinart.core.submission.SteppedSubmitter.NAME;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.api.Options;
 import io.cusinart.api.Target;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.scheduling.WorkerWindows;
 import io.cusinart.core.submission.SteppedSubmitter.Sent;
 import io.cusinart.core.task.AttemptResult;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests each rule by which a submitter recalls attempts, and reports its backlog. */
 final class RecallRulesTest extends SweepFixture {
@@ -102,5 +107,45 @@ final class RecallRulesTest extends SweepFixture {
     sweepAfter(1_000);
     submitter.report(1, QUEUE);
     assertThat(submitter.windows.hasQueue(1, false)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"movable", "paused", "blocking", "pinned"})
+  void backlogHasOnlyTheWorkThatAnotherWorkerCouldTake(String kind) {
+    terms = termsOf(TaskGroup.Kind.STREAM);
+    cost = kind.equals("blocking") ? cost.asBlocking() : cost;
+    Options options = kind.equals("pinned") ? PLAIN.withTarget(Target.node("w1")) : PLAIN;
+    var oneThread = new WorkerWindows.Pool(1, 0, 0);
+    submitter.windows.report(1, oneThread, oneThread);
+    send(options);
+    submitter.tasks.submit(create(options));
+    requireNonNull(terms.group()).recordResult(kind.equals("paused") ? 1L << 40 : 1);
+
+    sweepAfter(0);
+    assertThat(reports().getFirst().nanos() > 0).isEqualTo(kind.equals("movable"));
+  }
+
+  @Test
+  void sweepsLetTheLatencyOfAnUnusedLinkDecay() {
+    cost = cost.asBlocking();
+    IntStream.range(0, 4).forEach(_ -> reserve().observeTransit(60 * MILLI, 0));
+    sweepAfter(30_000);
+    sweepAfter(30_000);
+    assertThat(reserve().transferNanos()).isEqualTo(30 * MILLI);
+  }
+
+  private WorkerWindows.Reservation reserve() {
+    return requireNonNull(send(PLAIN).entry().charges.only()).reservation();
+  }
+
+  @Test
+  void lateShortTaskIsRecalledAndTakesAWholeThread() {
+    measure(1);
+    submitter.failures.succeeded(NAME, 1, submitter.tick());
+    WorkerWindows.Reservation reservation = reserve();
+    sweepAfter(100);
+
+    assertThat(recalled()).hasSize(1);
+    assertThat(reservation.isPartial()).isFalse();
   }
 }

@@ -173,12 +173,23 @@ final class StreakRulesTest {
     fail(3, THROWN);
     assertThat(health.claimSingleTask(now)).isFalse();
     succeed(GOOD);
+    assertThat(health.claimSingleTask(now)).isTrue();
     assertThat(health.isProbeDue(BAD, Probe.TASK, false, now)).isTrue();
     assertThat(health.isProbeDue(BAD, Probe.BATCH, true, now)).isFalse();
 
     pass(11_000);
     assertThat(health.isProbeDue(BAD, Probe.RETRY, false, now)).isFalse();
     assertThat(health.isProbeDue(BAD, Probe.RETRY, true, now)).isTrue();
+  }
+
+  @Test
+  void laterProbeWaitsForItsIntervalAndWithoutNeedAlsoForMoreSuccesses() {
+    fail(3, THROWN);
+    failProbeAfterASuccess(THROWN);
+    succeed(GOOD);
+    assertThat(health.isProbeDue(BAD, Probe.TASK, true, now)).isFalse();
+    assertThat(health.isProbeDue(BAD, Probe.TASK, true, pass(1_000))).isTrue();
+    assertThat(health.isProbeDue(BAD, Probe.TASK, false, now)).isFalse();
   }
 
   @Test
