@@ -20,12 +20,13 @@ final class ZonedKeysTest {
   void keysOfEarlierReleasesAreFoundWithAndWithoutEquals() {
     var time = ZonedDateTime.parse("2026-07-01T12:00+02:00[Europe/Berlin]");
     try (var cluster = Cusinart.local(1)) {
-      Cusinart node = cluster.node(0);
+      Cusinart node = cluster.nodes().getFirst();
       var objects = (EvolvingCodec) node.services().objects();
       var schemas = new SchemaStore(() -> ReplicatedState.start(node), () -> false);
       var values = new ValueCodec(node.services().objects(), schemas);
 
-      for (Object key : List.of(time, List.of(time), new ZonedDateTime[] {time})) {
+      for (Object key :
+          List.of(time, List.of(time), new Object[] {time}, new ZonedDateTime[] {time})) {
         var stored = new EncodedValue(objects.encodeWithLocalTimes(key, schemas));
 
         assertThat(values.encode(key)).isNotEqualTo(stored);

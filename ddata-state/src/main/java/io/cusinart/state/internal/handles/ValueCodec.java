@@ -1,6 +1,5 @@
 package io.cusinart.state.internal.handles;
 
-import io.cusinart.state.crdt.internal.ElementTag;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.schemas.EditedClassException;
 import io.cusinart.core.internal.schemas.EvolvingCodec;
@@ -8,6 +7,7 @@ import io.cusinart.core.internal.schemas.SchemaRegistry;
 import io.cusinart.core.internal.schemas.UnknownComponent;
 import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.crdt.internal.ElementTag;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,11 +48,14 @@ public record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
    */
   EncodedValue encodeKey(Object key, long tag) {
     EncodedValue encoded = encode(key);
-    if (tag != ElementTag.NONE || !(objects instanceof EvolvingCodec evolving)) {
+    boolean comparable = tag != ElementTag.NONE && !key.getClass().isArray();
+    if (comparable || !(objects instanceof EvolvingCodec evolving)) {
       return encoded;
     }
     var local = new EncodedValue(evolving.encodeWithLocalTimes(key, schemas));
-    return local.equals(encoded) || isEqual(key, EncodedValue.hashOf(key), encoded) ? encoded : local;
+    return local.equals(encoded) || isEqual(key, EncodedValue.hashOf(key), encoded)
+        ? encoded
+        : local;
   }
 
   /**
