@@ -49,7 +49,7 @@ final class GuideTranscriptsIT {
   @TempDir static Path directory;
   private static UpProcess up;
 
-  private record Transcript(Path guide, boolean numbersVary, List<MatchResult> steps) {
+  record Transcript(Path guide, boolean numbersVary, List<MatchResult> steps) {
 
     /** Returns the lines to compare. Masked lines count once, as there may be one for each node. */
     List<String> linesOf(String output) {

@@ -211,8 +211,11 @@ final class SteadyApplication {
       Thread.ofPlatform()
           .daemon()
           .start(() -> {
-            new Semaphore(0).acquireUninterruptibly();
-            Reference.reachabilityFence(held);
+            try {
+              new Semaphore(0).acquireUninterruptibly();
+            } finally {
+              Reference.reachabilityFence(held);
+            }
           });
     }
     return 0;

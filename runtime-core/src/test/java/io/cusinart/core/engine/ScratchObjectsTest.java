@@ -38,7 +38,7 @@ final class ScratchObjectsTest {
             new float[2],
             new boolean[2],
             new double[3][3],
-            new StringBuilder("id-"),
+            new StringBuilder().repeat("-", 3),
             new GregorianCalendar(2027, Calendar.MAY, 1));
     for (Object each : all) {
       assertThat(ScratchObjects.findIn(capturing(each)).orElseThrow())
@@ -67,7 +67,7 @@ final class ScratchObjectsTest {
             new BitSet(1_000),
             new Model(new double[8]),
             List.of(new Model(new int[8])),
-            new StringBuilder("ACGT".repeat(1_000)));
+            new StringBuilder().repeat("ACGT", 1_000));
     for (Object each : all) {
       assertThat(ScratchObjects.findIn(capturing(each))).isEmpty();
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests each rule by which an attempt counts against its worker, or does not. */
 final class FailureRulesTest extends SweepFixture {
-  private static final RuntimeFailure THROWN =
+  private final RuntimeFailure thrown =
       new RuntimeFailure.ComputationFailed(new NodeId("w1"), "IOException", "", "");
   private static final Options PINNED = PLAIN.withTarget(Target.node("w1"));
 
@@ -51,7 +51,7 @@ final class FailureRulesTest extends SweepFixture {
   }
 
   private void fail(Sent sent, long retryAfterNanos) {
-    submitter.reply(sent, new AttemptResult.Failed(THROWN, retryAfterNanos), 0);
+    submitter.reply(sent, new AttemptResult.Failed(thrown, retryAfterNanos), 0);
   }
 
   private void refuse(String detail) {
