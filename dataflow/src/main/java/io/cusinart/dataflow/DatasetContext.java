@@ -5,8 +5,10 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.Delivery;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
+import io.cusinart.api.Target;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 
 /**
  * The engine and the options that a dataset passes on to those that are derived from it. Immutable.
@@ -20,10 +22,14 @@ record DatasetContext(
     Optional<JobOptions> options) {
 
   static DatasetContext of(ExecutionEngine engine) {
-    return of(engine, new CapacityProbe(requireNonNull(engine, "engine")));
+    return probing(engine, new CapacityProbe(requireNonNull(engine, "engine")));
   }
 
-  static DatasetContext of(ExecutionEngine engine, WorkerProbe probe) {
+  static DatasetContext of(ExecutionEngine engine, Function<Target, ClusterCapacity> capacity) {
+    return probing(engine, capacity::apply);
+  }
+
+  private static DatasetContext probing(ExecutionEngine engine, WorkerProbe probe) {
     return new DatasetContext(engine, probe, OptionalInt.empty(), Optional.empty());
   }
 
