@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -149,11 +150,14 @@ public final class NodeIdentity {
    * server presents its certificate first. Blocks for a few seconds at most.
    */
   public static Optional<Instant> expiryOfPeer(TlsIdentity own, HostPort node) {
-    try (var socket = (SSLSocket) own.context().getSocketFactory().createSocket()) {
+    try (var socket = new HandshakeSocket()) {
       socket.setSoTimeout(HANDSHAKE_TIMEOUT_MILLIS);
       socket.connect(new InetSocketAddress(node.host(), node.port()), HANDSHAKE_TIMEOUT_MILLIS);
-      var shown = (X509Certificate) socket.getSession().getPeerCertificates()[0];
-      return Optional.of(shown.getNotAfter().toInstant());
+      SSLSocketFactory factory = own.context().getSocketFactory();
+      try (var tls = (SSLSocket) factory.createSocket(socket, node.host(), node.port(), true)) {
+        var shown = (X509Certificate) tls.getSession().getPeerCertificates()[0];
+        return Optional.of(shown.getNotAfter().toInstant());
+      }
     } catch (IOException failed) {
       LOG.debug("No valid certificate at [{}]: {}", node, failed.toString());
       return Optional.empty();
