@@ -1,7 +1,5 @@
 package io.cusinart.benchmarks.code;
 
-import static java.util.stream.Collectors.joining;
-
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -40,6 +38,10 @@ import java.util.stream.Stream;
  */
 public final class KernelMeasurement {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final List<String> JACKSON =
+      Stream.of(ObjectMapper.class, JsonParser.class, JsonValue.class)
+          .map(Launcher::libraryOf)
+          .toList();
 
   /** Hazelcast is not on the class path of this module. */
   private static final String HAZELCAST_CLIENT =
@@ -110,7 +112,8 @@ public final class KernelMeasurement {
       TurnSchedule.run(drivers.stream().map(Driver::turns).toList(), seed);
       for (Driver driver : drivers) {
         if (driver.process().awaitExit(TIMEOUT) != 0) {
-          throw new MeasurementFailure(driver.system() + " has failed:" + jvms.lastLines());
+          throw new MeasurementFailure(
+              driver.system() + " has failed after printing " + driver.process().lines());
         }
       }
       return drivers;
@@ -126,7 +129,9 @@ public final class KernelMeasurement {
     JavaProcess up = jvms.start(launcher.isolatedCommand(List.of("up", "--nodes", "1"), folder));
     clusters.add(up);
     var _ = up.awaitLine(line -> line.contains(" up;"), "its node", TIMEOUT);
-    var submit = List.of("submit", "--main", KernelDriver.OnWorker.class.getName(), jar.toString());
+    var submit = new ArrayList<>(List.of("submit"));
+    JACKSON.forEach(library -> submit.add("--lib=" + library));
+    submit.addAll(List.of("--main", KernelDriver.OnWorker.class.getName(), jar.toString()));
     startDriver(system, launcher.isolatedCommand(submit, folder));
   }
 
@@ -144,11 +149,8 @@ public final class KernelMeasurement {
     turns.awaitReady(process);
   }
 
-  /** Returns the program with Jackson, of which a worker has its own copy. */
   private String classPath() {
-    return Stream.of(ObjectMapper.class, JsonParser.class, JsonValue.class)
-        .map(Launcher::libraryOf)
-        .collect(joining(File.pathSeparator, jar + File.pathSeparator, ""));
+    return jar + File.pathSeparator + String.join(File.pathSeparator, JACKSON);
   }
 
   private static void writeJar(Path file) throws IOException {
