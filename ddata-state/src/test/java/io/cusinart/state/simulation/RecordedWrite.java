@@ -18,7 +18,7 @@ final class RecordedWrite {
   final long timeToLive;
   long end = NEVER;
 
-  /** What a replica knows once it has this write. Empty unless the call has succeeded. */
+  /** The knowledge of a replica that has this write. Empty unless the call has succeeded. */
   final Knowledge effect = new Knowledge();
 
   /** Set if the call has promised that nothing was changed. */
