@@ -64,14 +64,19 @@ public final class HangDetector {
     supervisor.loop().runAfter(settings.interval(), this::checkAllNodes);
     List<NodeStatus> nodes = supervisor.nodes();
     processes.keySet().removeIf(pid -> nodes.stream().noneMatch(node -> pid.equals(node.pid())));
-    OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
-    int slowdown = slowdown(system.getSystemLoadAverage(), system.getAvailableProcessors());
+    int slowdown = currentSlowdown();
     for (NodeStatus node : nodes) {
       Long pid = node.pid();
       if (pid != null && node.state() != NodeStatus.State.STOPPING) {
         checkNode(node, pid, slowdown);
       }
     }
+  }
+
+  /** Returns the {@link #slowdown} at the current load of this machine. */
+  static int currentSlowdown() {
+    OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
+    return slowdown(system.getSystemLoadAverage(), system.getAvailableProcessors());
   }
 
   /** Returns the factor for the time that a node may be silent. Pure. */

@@ -399,11 +399,11 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   /**
    * Waits until every node is up. Blocks.
    *
-   * @param timeout the longest time in which no further node comes up
+   * @param timeout the longest time in which no further node comes up, at a normal load
    * @throws ProcessFailure when the timeout expires, or as soon as a node has failed too often
    */
   public void awaitAllUp(Duration timeout) {
-    board.awaitAllUp(timeout, settings.directory().resolve("logs"));
+    board.awaitAllUp(timeout, HangDetector::currentSlowdown, settings.directory().resolve("logs"));
   }
 
   /** Prints a line after those of all events so far. Does not block. */

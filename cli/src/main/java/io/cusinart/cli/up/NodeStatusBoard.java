@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -61,17 +62,20 @@ final class NodeStatusBoard {
   /**
    * Waits until every node is up, for as long as another one comes up within each timeout. Blocks.
    *
+   * @param slowdown the current factor for the timeout, which is above 1 on an overloaded machine
    * @throws ProcessFailure when the timeout expires, or as soon as a node has failed too often
    */
-  void awaitAllUp(Duration timeout, Path logs) {
-    long mostUp = -1;
+  void awaitAllUp(Duration timeout, IntSupplier slowdown, Path logs) {
     List<NodeStatus> last = statuses();
+    long mostUp = countUp(last);
+    int timeouts = 0;
     while (countUp(last) < last.size()) {
-      if (anyFailed(last) || countUp(last) <= mostUp) {
-        throw notAllUp(last, timeout, logs);
+      if (anyFailed(last) || timeouts >= slowdown.getAsInt()) {
+        throw notAllUp(last, timeout.multipliedBy(timeouts), logs);
       }
-      mostUp = countUp(last);
       last = awaitMoreUp(mostUp, timeout);
+      timeouts = countUp(last) > mostUp ? 0 : timeouts + 1;
+      mostUp = Math.max(mostUp, countUp(last));
     }
   }
 

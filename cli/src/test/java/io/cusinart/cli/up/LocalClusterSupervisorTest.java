@@ -335,7 +335,7 @@ final class LocalClusterSupervisorTest {
       assertThatThrownBy(
               () -> new ClusterStart(supervisor, directory).awaitNodes(Duration.ofMillis(50)))
           .isInstanceOf(ProcessFailure.class)
-          .hasMessageContainingAll("after 0.05 s", "node-1 starting", "logs");
+          .hasMessageContainingAll("is up after", "node-1 starting", "logs");
     }
   }
 
