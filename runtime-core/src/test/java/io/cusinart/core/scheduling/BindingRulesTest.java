@@ -218,4 +218,26 @@ final class BindingRulesTest {
     IntStream.range(0, 32).forEach(_ -> occupy(2));
     assertThat(recallsForAnIdleWorker(TASK, LANE)).isFalse();
   }
+
+  @Test
+  void onlyFreeWorkerIsFoundAlthoughTheSampleMissesIt() {
+    view = workers(100);
+    IntStream.rangeClosed(1, 99).forEach(this::occupy);
+
+    assertThat(place(TASK)).contains(100L);
+  }
+
+  @Test
+  void workerOfAverageSpeedIsSparedOnlyAtTheEndOfAJob() {
+    view = Views.cluster(Views.loaded("w1", 1, 8, 0, 0), Views.loaded("w2", 2, 1, 0, 0));
+    for (int i = 0; i < 50; i++) {
+      costs.observe(NAME, TASK.inputBytes(), TASK.cost(), 1, 100 * Views.MILLI);
+      costs.observe(NAME, TASK.inputBytes(), TASK.cost(), 2, 300 * Views.MILLI);
+      costs.observe(NAME, TASK.inputBytes(), TASK.cost(), 3, 900 * Views.MILLI);
+    }
+    IntStream.range(0, 8).forEach(_ -> occupy(1));
+
+    assertThat(place(new Demand(TASK, LANE, new Position(true, 2, 0), false))).isEmpty();
+    assertThat(place(new Demand(TASK, LANE, new Position(true, 3, 0), false))).contains(2L);
+  }
 }

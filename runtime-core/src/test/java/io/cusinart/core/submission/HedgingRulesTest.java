@@ -1,6 +1,8 @@
 package io.cusinart.core.submission;
 
+import static io.cusinart.core.submission.SteppedSubmitter.MILLI;
 import static io.cusinart.core.submission.SteppedSubmitter.NAME;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.IntStream;
@@ -88,5 +90,42 @@ final class HedgingRulesTest extends SweepFixture {
     assertThat(hedgesWithoutBudgetAfter(1_000)).isZero();
     send(PLAIN.withHedging());
     assertThat(hedgesAfter(0)).isOne();
+  }
+
+  @Test
+  void budgetOfZeroInTheSettingsDisablesHedges() {
+    assertThat(new HedgingPolicy(submitter.costs, new WaitTimes(), 0, 0).isEnabled()).isFalse();
+  }
+
+  @Test
+  void hedgeOfABlockingTaskAllowsForItsTransferButNotForOtherTasks() {
+    cost = cost.asBlocking();
+    measure(100);
+    for (int i = 0; i < 40; i++) {
+      requireNonNull(send(PLAIN).entry().charges.only())
+          .reservation()
+          .observeTransit(100 * MILLI, 0);
+    }
+    sendAndAddWorker();
+
+    assertThat(hedgesAfter(550)).isZero();
+    assertThat(hedgesAfter(70)).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void slowProcessorsProlongOnlyTasksThatCompute(boolean blocking) {
+    for (int i = 0; i < 50; i++) {
+      submitter.costs.observe("other", 1, cost, 1, 90 * MILLI);
+      submitter.costs.observe("other", 1, cost, 2, 10 * MILLI);
+    }
+    cost = blocking ? cost.asBlocking() : cost;
+    measure(2_000);
+    PendingTask entry = send(PLAIN).entry();
+
+    assertThat(
+            submitter.tasks.parts.hedges.expectedNanos(
+                entry.task, requireNonNull(entry.charges.only())))
+        .isBetween(1_800 * MILLI, 2_200 * MILLI);
   }
 }

@@ -90,6 +90,22 @@ final class SessionReplicaTest {
   }
 
   @Test
+  void writerThatIsNoMemberIsGivenUpSoonAndRememberedUnlessThereAreTooMany() {
+    var first = replica.catchUp(StateToken.of(100, 1));
+    var _ = replica.catchUp(StateToken.of(101, 1));
+    advance(3);
+    assertThat(first).isCompleted();
+    assertThat(replica.catchUp(StateToken.of(100, 1))).isCompleted();
+
+    for (long writer = 102; writer < 1_200; writer++) {
+      var _ = replica.catchUp(StateToken.of(writer, 1));
+    }
+    advance(3);
+
+    assertThat(replica.catchUp(StateToken.of(100, 1))).isNotDone();
+  }
+
+  @Test
   void closeEndsAllWaits() {
     var wait = catchUp(1);
     replica.close();
