@@ -49,7 +49,7 @@ final class ChangeLog {
     this.sealed = first;
   }
 
-  /** Sets the action that runs when a new number is first used. It must not block. */
+  /** Sets the action that runs when there is more to send. It must not block. */
   void setListener(Runnable next) {
     listener = next;
   }
@@ -60,15 +60,11 @@ final class ChangeLog {
 
   /** Records that a slot has got its first unsent change. */
   void add(BucketSlot slot) {
-    boolean first;
     synchronized (updates) {
-      first = changed.isEmpty();
       changed.add(slot);
       lastChange = sealed + 1;
     }
-    if (first) {
-      listener.run();
-    }
+    listener.run();
   }
 
   private List<BucketSlot> takeChanged(boolean always) {
