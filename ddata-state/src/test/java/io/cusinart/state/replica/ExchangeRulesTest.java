@@ -3,16 +3,19 @@ package io.cusinart.state.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.state.Consistency;
+import io.cusinart.core.internal.context.StateSession;
+import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.services.Registration;
 import io.cusinart.state.internal.ChangeTracker;
+import io.cusinart.state.internal.worker.SessionReplica;
 import io.cusinart.state.internal.worker.SimulatedSessions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class ExchangeRulesTest extends LargeStateFixture {
   private final ChangeTracker writer = replicas.get(0).changes();
   private final ChangeLog log = replicas.get(0).log();
-  private Duration lastTurn = Duration.ZERO;
 
   ExchangeRulesTest(@TempDir Path folder) {
     super(folder);
@@ -164,25 +166,6 @@ final class ExchangeRulesTest extends LargeStateFixture {
     assertThat(cluster.await(exchange(2).repairAll())).as("all have replied").isFalse();
   }
 
-  /** Writes buckets that other workers must fetch, and that arrive one at a time in 12 s. */
-  private void openSlowGap() {
-    replicas.intercept(each -> {
-      if (!isRead(each) || each.from() < 2) {
-        return each.serve();
-      }
-      var turn = new CompletableFuture<Void>();
-      lastTurn = Collections.max(List.of(lastTurn, cluster.now())).plusMillis(500);
-      var _ =
-          replicas
-              .get(each.to())
-              .scheduler()
-              .after(lastTurn.minus(cluster.now()), () -> turn.complete(null));
-      return turn.thenCompose(_ -> each.serve());
-    });
-    IntStream.range(0, 24).forEach(i -> increment(0, new Replica.Location("name" + i, false)));
-    log.addGap();
-  }
-
   @Test
   void catchUpLastsWhileBucketsArriveButAtMostTenSeconds() {
     openSlowGap();
@@ -251,5 +234,35 @@ final class ExchangeRulesTest extends LargeStateFixture {
     assertThat(visible).isNotDone();
     pass(20);
     assertThat(visible).isCompleted();
+  }
+
+  @Test
+  void closedExchangeWithoutLinksDoesNotClaimThatAllHaveReplied() {
+    replicas.kill(1);
+    replicas.kill(2);
+    pass(5_000);
+    assertThat(exchange(0).repairAll()).isCompletedWithValue(true);
+
+    exchange(0).close();
+
+    assertThat(exchange(0).repairAll()).isCompletedWithValue(false);
+  }
+
+  @Test
+  void sessionUsesTheReplicaUntilItIsDetached() {
+    var session = new StateSession();
+    var heldCalls = new AtomicInteger();
+    var _ = replicas.services(0).provide(StateSession.class, session);
+    Registration attached =
+        SessionReplica.attach(replicas.services(0), writer, heldCalls::incrementAndGet);
+    CompletableFuture<Void> visible = session.catchUp(StateToken.of(-1, 1));
+    session.awaitHeldCalls();
+    assertThat(visible).isNotDone();
+
+    attached.close();
+    session.awaitHeldCalls();
+
+    assertThat(visible).isCompleted();
+    assertThat(heldCalls).hasValue(1);
   }
 }

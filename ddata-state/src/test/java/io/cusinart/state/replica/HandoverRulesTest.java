@@ -2,6 +2,7 @@ package io.cusinart.state.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.LogRecorder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,10 +11,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests each rule by which a worker that stops passes on its state and its counts. */
 final class HandoverRulesTest extends LargeStateFixture {
+
+  @RegisterExtension final LogRecorder log = new LogRecorder(ReplicationLifecycle.class.getName());
 
   HandoverRulesTest(@TempDir Path folder) {
     super(folder);
@@ -183,5 +189,85 @@ final class HandoverRulesTest extends LargeStateFixture {
     pass(1_000);
 
     assertThat(replicas.get(1).slotsOfEarlierRuns()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"serve, false, 0", "refuse, false, 1", "refuse, true, 0", "hang, true, 1"})
+  void warningIsLoggedOnlyIfChangesMayBeLost(String others, boolean confirmedBefore, int warnings) {
+    increment(0, IN_MEMORY);
+    pass(confirmedBefore ? 1_000 : 0);
+    if (others.equals("hang")) {
+      ignore(_ -> true);
+    } else {
+      refuse(_ -> others.equals("refuse"));
+    }
+
+    cluster.await(replicas.stop(0));
+
+    assertThat(log.lines()).filteredOn(line -> line.contains("may be lost")).hasSize(warnings);
+  }
+
+  @Test
+  void confirmationJustBeforeTheDeadlineNeedsNoWarning() {
+    ignore(each -> each.to() == 2);
+    Duration slow = Duration.ofMillis(400);
+    cluster.setLatency(replicas.node(0), replicas.node(1), slow, slow);
+    increment(0, IN_MEMORY);
+
+    CompletableFuture<Void> left = replicas.stop(0);
+    pass(4_400);
+    assertThat(left).isNotDone();
+    cluster.await(left);
+
+    assertThat(log.lines()).isEmpty();
+  }
+
+  @Test
+  void onlyWorkerLeavesAtOnce() {
+    replicas.kill(1);
+    replicas.kill(2);
+    pass(5_000);
+
+    assertLeavesWithin(0, 100);
+  }
+
+  @Test
+  void workerWithoutStateLeavesAtOnce() {
+    ignore(_ -> true);
+    restartWorker1();
+
+    assertLeavesWithin(1, 100);
+  }
+
+  @Test
+  void workerWhoseChangesAreConfirmedAndThatHasNoCountsOffersNone() {
+    ignore(HandoverRulesTest::isOffer);
+
+    assertLeavesWithin(0, 200);
+  }
+
+  @Test
+  void workerThatIsStartingIsNotAwaitedIfAnotherConfirms() {
+    refuse(each -> each.to() == 3);
+    replicas.add();
+    pass(200);
+    increment(0, IN_MEMORY);
+
+    assertLeavesWithin(0, 500);
+  }
+
+  @Test
+  void workerWhoseNumberIsUnknownCountsAsTheYoungest() {
+    increment(2, ON_DISK);
+    pass(1_000);
+    refuse(each -> each.from() == 0 && each.request() instanceof ReplicaRequest);
+    restartWorker1();
+    assertThat(replicas.get(0).numbers().from(replicas.node(1).peer().incarnation()).complete())
+        .isZero();
+
+    assertThat(
+            heirsWith(each ->
+                each.refuseIf(each.from() == 0 && each.request() instanceof ReplicaRequest)))
+        .containsExactly(2);
   }
 }

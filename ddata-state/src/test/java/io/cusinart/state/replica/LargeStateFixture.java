@@ -10,12 +10,14 @@ import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.testkit.services.SimulatedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Three simulated workers with a state that is too large for gossip. Only worker 0 has written, and
@@ -27,6 +29,7 @@ abstract class LargeStateFixture {
 
   final SimulatedCluster cluster = new SimulatedCluster(3, 1);
   final SimulatedReplicas replicas;
+  private Duration lastTurn = Duration.ZERO;
 
   LargeStateFixture(Path folder) {
     replicas =
@@ -112,5 +115,24 @@ abstract class LargeStateFixture {
     increment(0, IN_MEMORY);
     pass(1_000);
     assertThat(counts(2, IN_MEMORY)).isEmpty();
+  }
+
+  /** Writes buckets that other workers must fetch, and that arrive one at a time in 12 s. */
+  final void openSlowGap() {
+    replicas.intercept(each -> {
+      if (!isRead(each) || each.from() < 2) {
+        return each.serve();
+      }
+      var turn = new CompletableFuture<Void>();
+      lastTurn = Collections.max(List.of(lastTurn, cluster.now())).plusMillis(500);
+      var _ =
+          replicas
+              .get(each.to())
+              .scheduler()
+              .after(lastTurn.minus(cluster.now()), () -> turn.complete(null));
+      return turn.thenCompose(_ -> each.serve());
+    });
+    IntStream.range(0, 24).forEach(i -> increment(0, new Replica.Location("name" + i, false)));
+    replicas.get(0).log().addGap();
   }
 }

@@ -2,16 +2,22 @@ package io.cusinart.state.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.api.state.Consistency;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests each rule by which a starting worker gets the state, and passes on that of its disk. */
 final class StartRulesTest extends LargeStateFixture {
+
+  private int polls;
 
   StartRulesTest(@TempDir Path folder) {
     super(folder);
@@ -183,5 +189,101 @@ final class StartRulesTest extends LargeStateFixture {
         replica.reader().fetch(replica.slotOf(IN_MEMORY.name(), false), StateTransfer.MAJORITY));
 
     assertThat(counts(2, IN_MEMORY)).containsExactly(1L);
+  }
+
+  /** Starts a further fetch on worker 2, which the test can observe. */
+  private InitialFetch fetch(Consistency enough) {
+    Optional<ChangeExchange> exchange = replicas.lifecycle(2).exchange();
+    var fetch =
+        new InitialFetch(
+            replicas.get(2),
+            replicas.services(2).membership(),
+            () -> {
+              polls++;
+              return exchange;
+            });
+    fetch.start(exchange.orElseThrow(), enough);
+    return fetch;
+  }
+
+  private void assertPollingHasEnded() {
+    polls = 0;
+    pass(1_000);
+    assertThat(polls).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void tasksWaitForArrivingBucketsOnlyUntilEachWorkerWasReadOnce(boolean wasRead) {
+    openSlowGap();
+    if (!wasRead) {
+      restart(2);
+    }
+    InitialFetch fetch = fetch(StateTransfer.MAJORITY);
+
+    pass(3_000);
+
+    assertThat(fetch.transferred().toCompletableFuture().isDone()).isEqualTo(wasRead);
+  }
+
+  @Test
+  void workerWithAnEmptyDiskAnnouncesNoChangeAndStopsPolling() {
+    fetch(StateTransfer.MAJORITY);
+    pass(500);
+
+    assertThat(replicas.get(2).log().lastChange()).isZero();
+    assertPollingHasEnded();
+  }
+
+  @Test
+  void startIsOverOnceAMajorityHasRepliedAndPollingEndsWithTheReplica() {
+    ignore(each -> each.to() == 0);
+    restart(2);
+    InitialFetch fetch = fetch(StateTransfer.MAJORITY);
+    pass(4_000);
+    assertThat(fetch.isDone()).isFalse();
+    assertThat(fetch.isStarting()).isFalse();
+
+    replicas.get(2).close();
+    pass(100);
+    assertPollingHasEnded();
+  }
+
+  @Test
+  void onlyWorkerOfThreeHasNothingToFetchAndServesItsOwnState() {
+    replicas.kill(0);
+    replicas.kill(1);
+    restart(2);
+    InitialFetch fetch = fetch(StateTransfer.MAJORITY);
+    CompletionStage<Void> opened = replicas.get(2).opened(IN_MEMORY.name());
+
+    pass(6_000);
+
+    assertThat(fetch.isStarting()).isFalse();
+    assertThat(opened).isCompleted();
+    assertPollingHasEnded();
+  }
+
+  @Test
+  void countsOfEarlierRunsAreFoldedAtOnceButOnlyIfTheSizeOfTheClusterIsKnown() {
+    increment(2, IN_MEMORY);
+    pass(1_000);
+    restart(2);
+    pass(1_000);
+    increment(2, IN_MEMORY);
+    pass(1_000);
+    refuse(each -> each.to() == 0);
+    restart(2);
+    // The worker's own fetch now pauses for several seconds.
+    pass(20_100);
+    refuse(_ -> false);
+
+    fetch(StateTransfer.ALL);
+    pass(1_000);
+    assertThat(counts(2, IN_MEMORY)).containsExactly(1L, 1L);
+
+    fetch(StateTransfer.MAJORITY);
+    pass(50);
+    assertThat(counts(2, IN_MEMORY)).containsExactly(2L);
   }
 }

@@ -109,6 +109,7 @@ final class SessionReplicaTest {
   void closeEndsAllWaits() {
     var wait = catchUp(1);
     replica.close();
+    assertThat(catchUp(2)).isCompleted();
 
     assertThat(wait).isCompleted();
   }
