@@ -270,4 +270,18 @@ final class HandoverRulesTest extends LargeStateFixture {
                 each.refuseIf(each.from() == 0 && each.request() instanceof ReplicaRequest)))
         .containsExactly(2);
   }
+
+  @Test
+  void handoverStopsAskingAfterItsDeadline() {
+    refuse(_ -> true);
+    increment(0, IN_MEMORY);
+    List<ReplicaLink> links = replicas.lifecycle(0).exchange().orElseThrow().trusted();
+    cluster.await(new StateHandover(replicas.get(0), links, _ -> true).start());
+    var requests = new ArrayList<PeerRequest>();
+    refuse(each -> requests.add(each.request()));
+
+    pass(1_000);
+
+    assertThat(requests).as("the links' own retries").hasSizeLessThan(10);
+  }
 }

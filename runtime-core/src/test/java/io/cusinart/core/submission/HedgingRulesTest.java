@@ -5,6 +5,7 @@ import static io.cusinart.core.submission.SteppedSubmitter.NAME;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.api.Target;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,5 +128,30 @@ final class HedgingRulesTest extends SweepFixture {
             submitter.tasks.parts.hedges.expectedNanos(
                 entry.task, requireNonNull(entry.charges.only())))
         .isBetween(1_800 * MILLI, 2_200 * MILLI);
+  }
+
+  @Test
+  void hedgeDoesNotAllowForTheLatencyOfAnotherWorker() {
+    cost = cost.asBlocking();
+    measure(100);
+    submitter.workers(1, 2);
+    for (int i = 0; i < 8; i++) {
+      PendingTask distant = send(PLAIN.withTarget(Target.node("w2"))).entry();
+      requireNonNull(distant.charges.only()).reservation().observeTransit(50 * MILLI, 0);
+    }
+    assertThat(send(PLAIN.withHedging()).worker()).isOne();
+
+    assertThat(hedgesAfter(330)).isOne();
+  }
+
+  @Test
+  void hedgeOfATaskThatComputesAllowsForItsWaitInTheQueue() {
+    measure(5);
+    submitter.failures.succeeded(NAME, 1, submitter.tick());
+    IntStream.range(0, 6).forEach(_ -> send(PLAIN));
+    sendAndAddWorker();
+
+    assertThat(hedgesAfter(25)).isZero();
+    assertThat(hedgesAfter(60)).isOne();
   }
 }

@@ -148,4 +148,17 @@ final class RecallRulesTest extends SweepFixture {
     assertThat(recalled()).hasSize(1);
     assertThat(reservation.isPartial()).isFalse();
   }
+
+  @Test
+  void probeIsNotRecalledWhenAnotherComputationGetsASuspect() {
+    IntStream.range(0, 3).forEach(_ -> submitter.failures.overdue(NAME, 1, submitter.tick()));
+    sweepAfter(0);
+    send(PLAIN);
+    submitter.workers(1, 2);
+
+    IntStream.range(0, 3).forEach(_ -> submitter.failures.overdue("other", 1, submitter.tick()));
+    sweepAfter(0);
+
+    assertThat(recalled()).isEmpty();
+  }
 }
