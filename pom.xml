@@ -121,7 +121,6 @@
     <cusinart.test.seed>1</cusinart.test.seed>
     <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
     <excluded.test.groups>long,slow</excluded.test.groups>
-    <excluded.unit.test.groups>${excluded.test.groups}</excluded.unit.test.groups>
     <!-- What the profile long-only runs. A scaled test is in every build, and makes more runs with -Plong. -->
     <long.test.groups>long,scaled</long.test.groups>
     <!-- The output of a test class goes to a file beside its report. -->
@@ -477,7 +476,7 @@
             <test.long-runs>${long.runs}</test.long-runs>
             <test.aot-caches>${test.aot-caches}</test.aot-caches>
           </systemPropertyVariables>
-          <excludedGroups>${excluded.unit.test.groups}</excludedGroups>
+          <excludedGroups>${excluded.test.groups}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
