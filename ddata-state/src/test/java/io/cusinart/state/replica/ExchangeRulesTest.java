@@ -69,6 +69,34 @@ final class ExchangeRulesTest extends LargeStateFixture {
   }
 
   @Test
+  void sentChangeLeavesTheLogAtTheNextSend() {
+    increment(0, IN_MEMORY);
+    pass(100);
+    increment(0, IN_MEMORY);
+    pass(100);
+    assertThat(log.since(0).deltas()).hasSize(1);
+  }
+
+  @Test
+  void changeBetweenTwoExchangesIsSentByTheSecond() {
+    ChangeExchange first = exchange(0);
+    first.close();
+    var second =
+        new ChangeExchange(
+            replicas.get(0),
+            writer.writer(),
+            each -> first.link(each.incarnation()).orElseThrow().peer());
+    second.onMembershipChanged(replicas.services(0).membership().now());
+    pass(1_000);
+
+    increment(0, IN_MEMORY);
+    second.start();
+    pass(100);
+
+    assertThat(counts(2, IN_MEMORY)).containsExactly(1L);
+  }
+
+  @Test
   void changeThatIsConfirmedLateIsStillAnnouncedAsStable() {
     incrementUnseenByWorker2();
     refuse(_ -> false);

@@ -83,6 +83,22 @@ final class HandoverRulesTest extends LargeStateFixture {
   }
 
   @Test
+  void confirmedChangesAreNotSentAgain() {
+    long confirmed = replicas.get(0).log().lastChange();
+    var numbers = new ArrayList<Long>();
+    replicas.intercept(each -> {
+      if (each.from() == 0 && each.request() instanceof PeerRequest.Changes changes) {
+        numbers.add(changes.upTo());
+      }
+      return each.serve();
+    });
+
+    cluster.await(replicas.stop(0));
+
+    assertThat(numbers).isNotEmpty().doesNotContain(confirmed);
+  }
+
+  @Test
   void slowWorkerIsAwaitedAlthoughAnotherHasConfirmed() {
     cluster.setLatency(
         replicas.node(0), replicas.node(2), Duration.ofMillis(200), Duration.ofMillis(200));

@@ -64,6 +64,7 @@ public final class SimulatedReplicas {
   private Duration maxDiskDelay = Duration.ZERO;
   private Duration clocksAhead = Duration.ZERO;
   private long served;
+  private long scheduled;
 
   /**
    * Starts the replicas.
@@ -124,6 +125,18 @@ public final class SimulatedReplicas {
     return Duration.ofNanos(cluster.random().nextLong(max.toNanos() + 1));
   }
 
+  private Duration nextThreadDelay() {
+    scheduled++;
+    return upTo(maxThreadDelay);
+  }
+
+  /** Returns the number of timers and threads that the replicas start during an action. */
+  long countScheduled(Runnable action) {
+    long before = scheduled;
+    action.run();
+    return scheduled - before;
+  }
+
   /** Starts the next run of a worker, which has only its disk. */
   public void start(int worker) {
     SimulatedNode node = node(worker);
@@ -135,7 +148,7 @@ public final class SimulatedReplicas {
             own.isPresent(),
             own,
             node.id().value(),
-            new JitteringScheduler(services.scheduler(), () -> upTo(maxThreadDelay)));
+            new JitteringScheduler(services.scheduler(), this::nextThreadDelay));
     var lifecycle =
         new ReplicationLifecycle(
             replica, services, new InterceptedPeers(worker), () -> false, settings, own);
