@@ -108,6 +108,23 @@ final class BindingRulesTest {
   }
 
   @Test
+  void taskWithoutDataAcceptsAnOfferForHolders() {
+    assertThat(place(new Demand(TASK, LANE, Position.ALONE.forHolders(), false))).isPresent();
+  }
+
+  @Test
+  void taskWithoutDeclaredMemoryAlsoGoesToAWorkerWhoseHeapIsPromised() {
+    scheduler = TaskScheduler.create(Views.settings("round-robin"));
+    long heapBytes = view.up(0).heapMaxBytes();
+    TaskRequest large = Views.request(TASK.cost().withMemoryBytes(heapBytes), Target.node("w1"));
+    var blocking = new WorkerWindows.Lane(true, 0, false);
+    IntStream.range(0, 2).forEach(_ -> windows.reserve(placeNow(large), blocking, false));
+
+    assertThat(IntStream.range(0, 2).mapToObj(_ -> place(TASK).orElseThrow()))
+        .containsExactlyInAnyOrder(1L, 2L);
+  }
+
+  @Test
   void otherStrategiesDoNotWaitForAQuickerWorker() {
     scheduler = TaskScheduler.create(Views.settings("round-robin"));
     leaveOnlyADistantWorker(100, 10);

@@ -170,6 +170,28 @@ final class FailureRulesTest extends SweepFixture {
   }
 
   @Test
+  void taskWithoutAnAttemptIsNeitherStalledNorOnAnOutlier() {
+    measure(100);
+    fail(send(PLAIN), 0);
+    submitter.pass(40_000);
+    FailureMonitor monitor = submitter.tasks.parts.failures;
+
+    assertThat(monitor.isStalled(create(PLAIN), submitter.tick())).isFalse();
+    assertThat(monitor.isOnOutlier(create(PLAIN), submitter.tick())).isFalse();
+  }
+
+  @Test
+  void failureOfAnAttemptThatWasSentBeforeASuccessIsNoEvidence() {
+    fail(send(PLAIN), 0);
+    Sent earlier = send(PLAIN);
+    submitter.reply(send(PLAIN), new AttemptResult.Returned(), MILLI);
+
+    fail(earlier, 0);
+
+    assertThat(evidence()).isEmpty();
+  }
+
+  @Test
   void timeoutOfAPinnedTaskIsNoEvidence() {
     terms = termsOf(TaskGroup.Kind.MAP_ALL);
     send(PINNED);

@@ -51,6 +51,28 @@ final class HedgingRulesTest extends SweepFixture {
   }
 
   @Test
+  void overdueTaskWithoutHedgingIsNotDueForAHedge() {
+    measure(100);
+    PendingTask entry = send(PLAIN).entry();
+    sweepAfter(2_000);
+
+    assertThat(submitter.failures.of(NAME)).isNotNull();
+    assertThat(entry.timers.isLate(submitter.tick())).isFalse();
+  }
+
+  @Test
+  void taskWhoseThreeRunTimesOverflowIsNeverHedged() {
+    for (int i = 0; i < 50; i++) {
+      submitter.costs.observe("other", 1, cost, 1, 900 * MILLI);
+      submitter.costs.observe("other", 1, cost, 2, 10 * MILLI);
+    }
+    sendAndAddWorker();
+    measure(Long.MAX_VALUE / 2 / MILLI);
+
+    assertThat(hedgesAfter(40_000)).isZero();
+  }
+
+  @Test
   void budgetOfZeroForbidsEvenTheHedgeOfAStalledAttempt() {
     submitter.tasks.hedgeBudget(0);
     measure(100);

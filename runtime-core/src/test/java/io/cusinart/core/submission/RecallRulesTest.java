@@ -5,6 +5,7 @@ import static io.cusinart.core.submission.SteppedSubmitter.NAME;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.Target;
 import io.cusinart.core.protocol.AttemptKey;
@@ -13,6 +14,7 @@ import io.cusinart.core.scheduling.WorkerWindows;
 import io.cusinart.core.submission.SteppedSubmitter.Sent;
 import io.cusinart.core.task.AttemptResult;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +81,25 @@ final class RecallRulesTest extends SweepFixture {
       sweepAfter(0);
       assertThat(recalled()).containsExactly(batch.key());
     }
+  }
+
+  private void giveKeysTo(String worker) {
+    submitter.scheduler =
+        submitter.scheduler.withOwners(_ -> Optional.of(new NodeId(worker)), _ -> {});
+  }
+
+  @Test
+  void avoidedWorkerKeepsTheTaskForAKeyThatItNoLongerOwns() {
+    giveKeysTo("w1");
+    send(PLAIN.withTarget(Target.ownerOf("key")));
+    Sent movable = send(PLAIN);
+    submitter.workers(1, 2);
+    giveKeysTo("w2");
+
+    IntStream.range(0, 3).forEach(_ -> submitter.failures.overdue(NAME, 1, submitter.tick()));
+    sweepAfter(0);
+
+    assertThat(recalled()).containsExactly(movable.key());
   }
 
   @Test
