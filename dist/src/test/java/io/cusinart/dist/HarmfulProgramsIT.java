@@ -295,7 +295,8 @@ final class HarmfulProgramsIT {
           .filter(each ->
               each.node().worker() && each.node().state() == NodeState.UP && each.load() != null)
           .toList();
-    } catch (RuntimeFailure.Unavailable _) {
+    } catch (RuntimeFailure.Unavailable | RuntimeFailure.Invalid _) {
+      // A node that restarts refuses the request for a moment after it has opened its port.
       return List.of();
     }
   }
