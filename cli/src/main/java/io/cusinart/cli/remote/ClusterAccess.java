@@ -120,10 +120,12 @@ public final class ClusterAccess implements AutoCloseable {
    * after a lost connection: it opens new tunnels.
    *
    * @throws RuntimeFailure.Unavailable if none replies
-   * @throws RuntimeFailure.Invalid if the certificate cannot be used
+   * @throws RuntimeFailure.Invalid if the certificate cannot be used, or if the only workers that
+   *     reply refuse, as they do while they start or rejoin
    */
   public synchronized String connect() {
     var failures = new ArrayList<String>();
+    var refusals = new ArrayList<RuntimeFailure.Invalid>();
     Optional<String> joining = Optional.empty();
     for (int left = candidates.size(); left > 0; left--) {
       String node = candidates.getFirst();
@@ -133,8 +135,10 @@ public final class ClusterAccess implements AutoCloseable {
           return contact.address();
         }
         joining = joining.or(() -> Optional.of(node));
+      } catch (RuntimeFailure.Invalid refused) {
+        refusals.add(refused);
       } catch (RuntimeFailure.Unavailable silent) {
-        if (profile.isEmpty() && left == 1) {
+        if (profile.isEmpty() && left == 1 && refusals.isEmpty()) {
           throw silent;
         }
         failures.add(
@@ -146,6 +150,9 @@ public final class ClusterAccess implements AutoCloseable {
       String node = joining.get();
       candidates = Stream.concat(Stream.of(node), candidates.stream()).distinct().toList();
       return routeTo(node);
+    }
+    if (!refusals.isEmpty()) {
+      throw refusals.getFirst();
     }
     // Without a profile, the failure of the last worker was thrown above.
     String host = nodeAt(candidates.getFirst()).map(ClusterProfile.Node::name).orElse("HOST");
