@@ -52,11 +52,12 @@ final class OverloadIT {
     assertThat(report.recoveryMillis()).as("recovered").isNotNegative();
   }
 
-  // The mutant: without effective limits the client keeps everything it submits.
+  // The mutant: without effective limits the client keeps everything it submits. The load
+  // follows the machine's speed, so a busy machine takes longer. A full heap ends the run.
   @Test
-  @Timeout(400)
+  @Timeout(900)
   void withoutLimitsAnOverloadedClientRunsOutOfMemory() {
-    assertThatThrownBy(() -> run(Duration.ofMinutes(1), NO_LIMITS))
+    assertThatThrownBy(() -> run(Duration.ofMinutes(10), NO_LIMITS))
         .isInstanceOf(ProcessFailure.class)
         .hasMessageContaining("overloader")
         .hasMessageContaining("OutOfMemoryError");
