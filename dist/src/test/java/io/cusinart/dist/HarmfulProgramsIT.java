@@ -295,8 +295,7 @@ final class HarmfulProgramsIT {
           .filter(each ->
               each.node().worker() && each.node().state() == NodeState.UP && each.load() != null)
           .toList();
-    } catch (RuntimeFailure.Unavailable | RuntimeFailure.Invalid _) {
-      // A node that restarts refuses the request for a moment after it has opened its port.
+    } catch (RuntimeFailure.Unavailable _) {
       return List.of();
     }
   }

@@ -20,9 +20,7 @@ import io.cusinart.core.operator.NodeHandover;
 import io.cusinart.core.operator.NodeRequestHandler;
 import io.cusinart.core.operator.NodeStatusView;
 import io.cusinart.core.operator.OperatorReply;
-import io.cusinart.core.operator.OperatorRequest;
 import io.cusinart.core.operator.OperatorService;
-import io.cusinart.core.operator.OutsideStatusHandler;
 import io.cusinart.core.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.Admin;
@@ -59,6 +57,7 @@ final class RejoinState {
   private final ClusterMembership membership;
   private final Optional<DataDirectory> data;
   private final StreamManager streams;
+  private final OperatorRequestRouter router;
   private final OperatorService operators;
   private final NodeHandover handover;
   private final Optional<LeaseService> leases;
@@ -99,7 +98,8 @@ final class RejoinState {
     }
     // Precedes the join: a thin client that is refused at this port would use a relay instead.
     streams.useMembership(membership, membership::isThin);
-    this.operators = OperatorService.create(streams);
+    this.router = new OperatorRequestRouter(() -> membership.now().expectedWorkers());
+    this.operators = OperatorService.create(streams, router);
     this.handover = new NodeHandover(operators.admin());
     try {
       this.diagnostics =
@@ -116,7 +116,7 @@ final class RejoinState {
       throw failed;
     }
     this.leases = createLeaseService();
-    installHandler(OperatorService.NOT_YET);
+    router.attachDiagnostics(diagnostics, this::statusWhileOutside);
     data.ifPresent(directory -> directory.members().port(streams.address().getPort()));
   }
 
@@ -138,27 +138,6 @@ final class RejoinState {
   /** Returns the service for thin clients; empty unless this is a worker with task channels. */
   Optional<LeaseService> leases() {
     return leases;
-  }
-
-  /**
-   * Installs the handler of operators' requests. Requests for events, and for the status while the
-   * node is not a member, are answered before they reach {@code next}.
-   */
-  private void installHandler(OperatorService.RequestHandler next) {
-    OperatorService.RequestHandler handler =
-        diagnostics.withEventRequests(new OutsideStatusHandler(this::statusWhileOutside, next));
-    operators.setHandler(request ->
-        request instanceof OperatorRequest.GetStatus
-            ? handler.handle(request).thenApply(this::withExpectedWorkers)
-            : handler.handle(request));
-  }
-
-  private OperatorReply withExpectedWorkers(OperatorReply reply) {
-    int expected = membership.now().expectedWorkers();
-    return reply instanceof OperatorReply.Status status
-        ? new OperatorReply.Status(
-            status.cluster(), status.self(), status.leader(), status.nodes(), expected)
-        : reply;
   }
 
   private Optional<OperatorReply.Status> statusWhileOutside() {
@@ -360,7 +339,7 @@ final class RejoinState {
 
   /** Undoes {@link #onStarted} for an incarnation that has ended. */
   void detachIncarnation() {
-    installHandler(_ ->
+    router.setIncarnationHandler(_ ->
         OperatorService.refused(
             "node %s is not a member of cluster %s: %s; ask another node, or try again later"
                 .formatted(settings.name(), settings.cluster(), outsideReason.orElse(STARTING))));
@@ -475,6 +454,7 @@ final class RejoinState {
             handover,
             requests);
     diagnostics.attach(own.state(), components.pools(), components.nodes());
-    installHandler(new SettingsRequestHandler(commandHandler(), own.handler().apply(draining)));
+    router.setIncarnationHandler(
+        new SettingsRequestHandler(commandHandler(), own.handler().apply(draining)));
   }
 }

@@ -47,7 +47,7 @@ public final class OperatorService implements StreamHandler {
   private final StreamManager streams;
   private final ServiceCommands commands = new ServiceCommands();
   private final AtomicInteger openInAll = new AtomicInteger();
-  private volatile RequestHandler handler = NOT_YET;
+  private volatile RequestHandler handler;
 
   /** Handles requests. Called on virtual threads. */
   @FunctionalInterface
@@ -61,8 +61,9 @@ public final class OperatorService implements StreamHandler {
   public static final RequestHandler NOT_YET =
       _ -> refused("the node is starting; ask again in a few seconds");
 
-  private OperatorService(StreamManager streams) {
+  private OperatorService(StreamManager streams, RequestHandler handler) {
     this.streams = streams;
+    this.handler = handler;
   }
 
   /**
@@ -70,7 +71,12 @@ public final class OperatorService implements StreamHandler {
    * #setHandler} is called.
    */
   public static OperatorService create(StreamManager streams) {
-    var service = new OperatorService(streams);
+    return create(streams, NOT_YET);
+  }
+
+  /** Registers a service at the port of these streams, with the handler of its first requests. */
+  public static OperatorService create(StreamManager streams, RequestHandler handler) {
+    var service = new OperatorService(streams, handler);
     streams.registerForAll(OperatorCodec.MAGIC, service);
     streams.registerForAll(
         FormerStateCodec.MAGIC, (stream, _) -> service.accept(stream, FormerStateCodec.OF_NODE));
