@@ -59,6 +59,12 @@ final class OutsidersIT {
   private static final int MOST_LINES = 40;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  /**
+   * Linux drops a SYN while the accept queue is full. The client retransmits it with exponential
+   * backoff, for the last time after about a minute.
+   */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(90);
+
   /** The ports of a node. */
   enum NodePort {
     CHANNELS,
@@ -234,7 +240,9 @@ final class OutsidersIT {
       throws Exception {
     int lines = refusals();
     try (HalfOpenConnections connections = HalfOpenConnections.start(at(port).port(), count)) {
-      Awaitility.await("connections").atMost(TIMEOUT).until(() -> connections.connected() >= count);
+      Awaitility.await("connections")
+          .atMost(CONNECT_TIMEOUT)
+          .until(() -> connections.connected() >= count);
       trace.event(
           "%d connected, %d closed".formatted(connections.connected(), connections.ended()));
       assertUnharmed("while they are taken");
