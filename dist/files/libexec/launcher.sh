@@ -7,8 +7,6 @@ flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 # JDK 25 stores machine code in AOT caches and runs it on any CPU, also on one that lacks its
 # instructions (JDK-8388703). A cache in an image or a shared directory must not contain any.
 aot_flags=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
-# Nodes have smaller objects (JEP 519), and so does every JVM that uses their AOT cache.
-compact_headers=-XX:+UseCompactObjectHeaders
 # Further flags for the commands that run a node.
 node_flags=()
 # Whether the JVM runs a node or a user's program, rather than a short command.
@@ -222,18 +220,12 @@ has_compressed_pointers() {
     -Xms8m -XX:+UseSerialGC -XX:+PrintCommandLineFlags -version 2>&1) != *-XX:-UseCompressedOops* ]]
 }
 
-# Tests if the user's options leave the object headers to the launcher. A cache of classes fits one
-# kind of headers, and the JDK takes only one cache: the user's, if there is one.
-allows_compact_headers() {
-  case "$user_options ${_JAVA_OPTIONS:-}" in
-    *-XX:AOT* | *-Xshare:* | *-XX:SharedArchiveFile*) return 1 ;;
-    *-XX:-UseCompactObjectHeaders* | *-XX:-UseCompressedClassPointers*) return 1 ;;
-  esac
-}
-
 use_aot_cache() { # DIRECTORY-OF-CACHES FILE
   local folder file=$2
-  allows_compact_headers || return 0
+  # The JDK takes only one cache of classes: the user's, if there is one.
+  case "$user_options ${_JAVA_OPTIONS:-}" in
+    *-XX:AOT* | *-Xshare:* | *-XX:SharedArchiveFile*) return 0 ;;
+  esac
   folder=$1/$(aot_key)
   train "$folder"
   # For the nodes that a command starts, which use the file as soon as it exists.
@@ -242,7 +234,6 @@ use_aot_cache() { # DIRECTORY-OF-CACHES FILE
   is_trained "$folder" && has_compressed_pointers || return 0
   # A Java without a compiler has no cache for programs.
   [[ $file != program.aot || -s $folder/$file ]] || file=node.aot
-  [[ $file != node.aot || -n $runs_node ]] || flags+=("$compact_headers")
   flags+=("-XX:AOTCache=$folder/$file" -Xlog:aot=off "${aot_flags[@]}")
 }
 
@@ -351,7 +342,6 @@ exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
         ${node_flags[@]+"${node_flags[@]}"})
       # The patterns of the start stay interpreted, and so out of the type profiles of tasks.
       tuning+=('-XX:CompileCommand=CompileThresholdScaling,java.util.regex.*::*,10.0')
-      ! allows_compact_headers || tuning+=("$compact_headers")
       save_memory
       ;;
     demo) cache=node.aot ;;

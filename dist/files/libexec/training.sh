@@ -99,8 +99,8 @@ java_of_caches() {
 }
 
 # Does the JDK take this cache? Not one that was cut off.
-is_whole() { # FILE [OPTION]
-  [[ -s $1 ]] && java_of_caches "-XX:AOTCache=$1" "${@:2}" -XX:AOTMode=on -Xlog:disable -version
+is_whole() { # FILE
+  [[ -s $1 ]] && java_of_caches "-XX:AOTCache=$1" -XX:AOTMode=on -Xlog:disable -version
 }
 
 # Waits until the command has ended, or has had the time to start its nodes.
@@ -117,7 +117,7 @@ create_caches() {
   java_of_caches -Xms32m "-XX:AOTCacheOutput=$new/command.aot" io.cusinart.cli.LauncherTraining \
     "$scratch/data" "$new/program.aot" "$new/node.aot" ||
     [[ $mode == foreground ]] || (($(count_attempts) >= 3)) || return
-  is_whole "$new/command.aot" && is_whole "$new/node.aot" "$compact_headers" || return
+  is_whole "$new/command.aot" && is_whole "$new/node.aot" || return
   is_whole "$new/program.aot" || rm -f "$new/program.aot"
   # Half a file after a power cut would be believed.
   sync "$new"/* 2>/dev/null

@@ -119,9 +119,7 @@ final class LauncherTraining {
       ProcessGroup group, Path directory, String cache, String seed) {
     var training = new NodeSpec("training", 0, List.of(seed), directory);
     return group.start(
-        new NodeProcessCommands(
-                List.of(
-                    "-XX:AOTCacheOutput=" + cache, JvmTuning.COMPACT_HEADERS, SMALL_HEAP, SHIPPING))
+        new NodeProcessCommands(List.of("-XX:AOTCacheOutput=" + cache, SMALL_HEAP, SHIPPING))
             .plusArgs(List.of("--http-port", "0"))
             .command(training));
   }

@@ -208,23 +208,6 @@ final class LauncherTest {
         .isEqualTo(small);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "-Xmx512m, true",
-    "-XX:+UseZGC, true",
-    "-XX:-UseCompactObjectHeaders, false",
-    "-XX:-UseCompressedClassPointers, false",
-    "-XX:SharedArchiveFile=own.jsa, false",
-    "-XX:AOTCache=own.aot, false"
-  })
-  void nodeHasCompactHeadersUnlessAnOptionOfTheUserNeedsOthers(String option, boolean compact) {
-    String headers = JvmTuning.COMPACT_HEADERS;
-
-    assertThat(run(Map.of("JAVA_TOOL_OPTIONS", option), "node").lines().contains(headers))
-        .isEqualTo(JvmTuning.forNode(List.of(option), List.of()).contains(headers))
-        .isEqualTo(compact);
-  }
-
   @Test
   void nodeWithServicesKeepsTheInitialHeapOfTheJvm() {
     assertThat(run(Map.of(), "node", "--service", "kvs").lines()).doesNotContain("-Xms48m");

@@ -345,6 +345,29 @@ final class TrainingScriptTest {
   }
 
   @Test
+  void noCommandChangesTheLayoutOfObjects() throws Exception {
+    assertThat(trains()).isTrue();
+
+    for (String command : List.of("node", "kvs-server", "demo", "submit", "replay", "status")) {
+      assertThat(shell("cusinart " + command))
+          .contains(CACHE)
+          .doesNotContain("ObjectHeaders", "UseCompressed", "ObjectAlignment");
+    }
+  }
+
+  @Test
+  void usersOwnCacheOfClassesTakesPrecedence() throws Exception {
+    assertThat(trains()).isTrue();
+
+    for (String variable : List.of("CUSINART_OPTS", "JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS")) {
+      assertThat(shell(variable + "=-XX:SharedArchiveFile=own.jsa cusinart node"))
+          .endsWith("status 0")
+          .doesNotContain(CACHE);
+    }
+    assertThat(shell("CUSINART_OPTS=-XX:-UseCompactObjectHeaders cusinart node")).contains(CACHE);
+  }
+
+  @Test
   void trainingKeepsOtherFilesInTheCacheDirectory() throws Exception {
     write("cache/other", "");
 

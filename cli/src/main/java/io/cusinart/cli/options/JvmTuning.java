@@ -6,18 +6,10 @@ import java.util.regex.Pattern;
 
 /**
  * The options of the JVMs that commands start (decision 0034). The launcher script has the same
- * values for the JVM that it starts, and {@code LauncherTest} compares them.
+ * values for the JVM that it starts, and {@code LauncherTest} compares them. No option may change
+ * the layout of objects.
  */
 public final class JvmTuning {
-
-  /** Makes objects smaller (JEP 519). The AOT cache of nodes needs this option. */
-  public static final String COMPACT_HEADERS = "-XX:+UseCompactObjectHeaders";
-
-  /** Options that determine the object headers, as the user's own cache of classes does. */
-  private static final Pattern OWN_HEADERS =
-      Pattern.compile(
-          "(-XX:AOT(Cache|Mode|Configuration)|-Xshare:|-XX:SharedArchiveFile).*"
-              + "|-XX:-Use(CompactObjectHeaders|CompressedClassPointers)");
 
   private static final List<String> COMMON =
       List.of(
@@ -78,19 +70,11 @@ public final class JvmTuning {
     var options = new ArrayList<>(permissions());
     options.addAll(COMMON);
     options.addAll(NODE);
-    if (allowsCompactHeaders(others)) {
-      options.add(COMPACT_HEADERS);
-    }
     if (arguments.stream().noneMatch(each -> each.startsWith("--service"))
         && others.stream().noneMatch(INITIAL_HEAP.asMatchPredicate())) {
       options.add("-Xms48m");
     }
     return List.copyOf(options);
-  }
-
-  /** Tests if a node with these options gets compact object headers, and may use the AOT cache. */
-  public static boolean allowsCompactHeaders(List<String> options) {
-    return options.stream().noneMatch(OWN_HEADERS.asMatchPredicate());
   }
 
   /** Returns the options of a program that runs on a worker's machine. */

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +26,10 @@ import java.util.stream.Stream;
  * and it must not form a second cluster.
  */
 public final class NodeProcessCommands implements NodeCommandFactory {
+
+  /** Options that the JVM refuses together with the launcher's AOT cache. */
+  private static final Pattern CLASS_CACHE =
+      Pattern.compile("(-XX:AOT(Cache|Mode|Configuration)|-Xshare:|-XX:SharedArchiveFile).*");
 
   private static final Duration RESTART_FORM_AFTER = Duration.ofSeconds(10);
 
@@ -136,7 +141,8 @@ public final class NodeProcessCommands implements NodeCommandFactory {
             // Keeps machine code for one CPU model out of AOT caches; see the launcher.
             .plusJvmArgs("-XX:-AOTAdapterCaching");
     boolean cached =
-        JvmTuning.allowsCompactHeaders(options) && !CollectorPolicy.needsFullPointers(options);
+        options.stream().noneMatch(CLASS_CACHE.asMatchPredicate())
+            && !CollectorPolicy.needsFullPointers(options);
     return (cached ? plain.withAotCache() : plain)
         .plusJvmArgs(
             restart

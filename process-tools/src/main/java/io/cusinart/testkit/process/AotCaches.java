@@ -29,9 +29,6 @@ final class AotCaches {
   /** System property with the directory of the caches; without it, none are used. */
   static final String FOLDER = "test.aot-caches";
 
-  /** A cache fits one kind of object headers, and nodes have compact ones. */
-  static final String COMPACT_HEADERS = "-XX:+UseCompactObjectHeaders";
-
   private static final String TRAINING = "io.cusinart.testkit.junit.AotTraining";
   private static final Duration TRAINING_TIMEOUT = Duration.ofMinutes(2);
 
@@ -118,8 +115,7 @@ final class AotCaches {
               .withJava(command.java())
               .withClassPath(command.classPath())
               .quickJvm()
-              .plusJvmArgs(
-                  "-XX:AOTCacheOutput=" + temporary, COMPACT_HEADERS, "-Dpekko.loglevel=ERROR");
+              .plusJvmArgs("-XX:AOTCacheOutput=" + temporary, "-Dpekko.loglevel=ERROR");
       if (group.start(training).awaitExit(TRAINING_TIMEOUT) == 0 && Files.exists(temporary)) {
         Files.move(temporary, cache, StandardCopyOption.ATOMIC_MOVE);
         return;

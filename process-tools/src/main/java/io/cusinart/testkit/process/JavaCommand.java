@@ -138,7 +138,6 @@ public record JavaCommand(
     // Cached adapters are machine code, possibly for another CPU model.
     return plusJvmArgs(
         "-XX:AOTCache=" + cache,
-        AotCaches.COMPACT_HEADERS,
         "-Xlog:aot=off",
         "-XX:+UnlockDiagnosticVMOptions",
         "-XX:-AOTAdapterCaching");
