@@ -172,8 +172,14 @@ allow_final_field_mutation() {
 # Prints the name of the folder of the AOT caches. Another build or JDK has another name; neither
 # locale, time zone nor options change it.
 aot_key() {
+  local each contents=("$jdk/release")
+  # The files of all archives have the same time, and a jar may keep its size. The JVM would then
+  # run the cached classes of an earlier build. The command's jar contains the commit.
+  for each in "${jars[@]}"; do
+    [[ ${each##*/} != cli-*.jar ]] || contents+=("$each")
+  done
   {
-    cat "$jdk/release"
+    cat "${contents[@]}"
     stat -L -c '%n %s %Y' "${jars[@]}" 2>/dev/null || stat -L -f '%N %z %m' "${jars[@]}"
   } | cksum | cut -d ' ' -f 1
 }

@@ -345,6 +345,19 @@ final class TrainingScriptTest {
   }
 
   @Test
+  void anotherCommitInvalidatesTheCachesEvenIfItsJarsHaveTheSameSizesAndTimes() throws Exception {
+    String unpack = "(cd */lib && echo %s >cli-1.jar && touch -t 202601010000 cli-1.jar)";
+    shell(unpack.formatted("commit=1111"));
+    assertThat(trains()).isTrue();
+    shell(unpack.formatted("commit=1111"));
+    assertThat(trains()).isFalse();
+
+    shell(unpack.formatted("commit=2222"));
+
+    assertThat(trains()).isTrue();
+  }
+
+  @Test
   void noCommandChangesTheLayoutOfObjects() throws Exception {
     assertThat(trains()).isTrue();
 
