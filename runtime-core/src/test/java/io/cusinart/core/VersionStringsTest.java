@@ -73,9 +73,11 @@ final class VersionStringsTest {
   }
 
   @Test
-  void changelogHasARowAndASectionForEachRelease() throws IOException {
+  void changelogHasTheUnreleasedChangesAndThenARowAndASectionForEachRelease() throws IOException {
     List<String> rows = changelogLines("| [");
-    List<String> sections = changelogLines("## Release ");
+    List<String> headings = changelogLines("## ");
+    assertThat(headings).startsWith("## Releases", "## Unreleased");
+    List<String> sections = headings.subList(2, headings.size());
 
     assertThat(rows).isNotEmpty().hasSameSizeAs(sections);
     for (int i = 0; i < rows.size(); i++) {
@@ -86,10 +88,13 @@ final class VersionStringsTest {
   }
 
   @Test
-  void newestReleaseHasTheVersionOfTheBomAndAllOthersHaveADateAndACommit() throws IOException {
+  void newestReleaseHasADateAndTheVersionOfTheBomAndAllOthersAlsoACommit() throws IOException {
     List<String> rows = changelogLines("| [");
 
-    assertThat(rows.getFirst()).contains("`cusinart " + projectVersion() + "+");
+    // The released commit cannot contain its own hash.
+    assertThat(rows.getFirst())
+        .containsPattern("\\) \\| [0-9-]{10} ")
+        .containsPattern("`cusinart " + Pattern.quote(projectVersion()) + "\\+[0-9a-f]{8}`");
     assertThat(rows.stream().skip(1))
         .allMatch(Pattern.compile("\\| [0-9-]{10} [0-9:]{5} \\| [0-9a-f]{8} \\|").asPredicate());
   }
