@@ -2,7 +2,6 @@ package io.cusinart.log;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.client.LogCursor;
@@ -168,8 +167,7 @@ public final class CommitLog {
 
   /** Returns a consumer group of this log. A new one begins at the oldest record. */
   public ConsumerGroup group(String group) {
-    return new ConsumerGroup(
-        this, group, Optional.empty(), Optional.empty(), Options.DEFAULT, false);
+    return new ConsumerGroup(this, group, Optional.empty(), Optional.empty(), TaskSettings.DEFAULT);
   }
 
   CommitLogs logs() {

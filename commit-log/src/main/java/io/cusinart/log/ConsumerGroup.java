@@ -30,22 +30,19 @@ public final class ConsumerGroup {
   final String name;
   final Optional<CommitLog> results;
   final Optional<CommitLog> failures;
-  final boolean keyOrder;
-  private final Options options;
+  final TaskSettings settings;
 
   ConsumerGroup(
       CommitLog log,
       String name,
       Optional<CommitLog> results,
       Optional<CommitLog> failures,
-      Options options,
-      boolean keyOrder) {
+      TaskSettings settings) {
     this.log = log;
     this.name = requireNonNull(name, "name");
     this.results = results;
     this.failures = failures;
-    this.options = requireNonNull(options, "options");
-    this.keyOrder = keyOrder;
+    this.settings = settings;
   }
 
   /** Returns the position of the group. */
@@ -81,19 +78,17 @@ public final class ConsumerGroup {
    * gets the header {@code source-offset}, and the first two kinds get the key of their input.
    */
   public ConsumerGroup resultsTo(CommitLog target) {
-    return new ConsumerGroup(
-        log, name, Optional.of(requireOther(target)), failures, options, keyOrder);
+    return new ConsumerGroup(log, name, Optional.of(requireOther(target)), failures, settings);
   }
 
   /**
    * Returns a copy whose processor appends the records that fail to a log and continues, instead of
    * stopping. They get the headers {@code source-offset} and {@code error}. A task that fails
    * because of {@link RuntimeFailure.Unavailable} or {@link RuntimeFailure.Indeterminate} is
-   * repeated instead.
+   * repeated instead, unless its delivery is at most once; see {@link #withMaxRepeats}.
    */
   public ConsumerGroup failuresTo(CommitLog target) {
-    return new ConsumerGroup(
-        log, name, results, Optional.of(requireOther(target)), options, keyOrder);
+    return new ConsumerGroup(log, name, results, Optional.of(requireOther(target)), settings);
   }
 
   private CommitLog requireOther(CommitLog target) {
@@ -106,7 +101,18 @@ public final class ConsumerGroup {
 
   /** Returns a copy whose processor runs its tasks with these options. */
   public ConsumerGroup withOptions(Options tasks) {
-    return new ConsumerGroup(log, name, results, failures, tasks, keyOrder);
+    return with(new TaskSettings(tasks, settings.keyOrder(), settings.maxRepeats()));
+  }
+
+  /**
+   * Returns a copy whose processor repeats a record at most this often after a failure or timeout
+   * that an outage may have caused. The record has then failed; see {@link #failuresTo}. By default
+   * there is no limit. Each repeat is a new task, with the attempts that its delivery allows.
+   *
+   * @throws IllegalArgumentException if the number is negative
+   */
+  public ConsumerGroup withMaxRepeats(int repeats) {
+    return with(new TaskSettings(settings.options(), settings.keyOrder(), repeats));
   }
 
   /**
@@ -115,18 +121,11 @@ public final class ConsumerGroup {
    * different keys, or with a null or empty one, still run concurrently. Tasks are not hedged.
    */
   public ConsumerGroup inKeyOrder() {
-    return new ConsumerGroup(log, name, results, failures, options, true);
+    return with(new TaskSettings(settings.options(), true, settings.maxRepeats()));
   }
 
-  /** The slower copy of a hedged task would run beside the next record of its key. */
-  Options taskOptions() {
-    return new Options(
-        options.target(),
-        options.delivery(),
-        options.timeout(),
-        options.priority(),
-        options.hedged() && !keyOrder,
-        options.retryFailures());
+  private ConsumerGroup with(TaskSettings changed) {
+    return new ConsumerGroup(log, name, results, failures, changed);
   }
 
   /**

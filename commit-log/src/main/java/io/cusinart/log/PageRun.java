@@ -118,9 +118,11 @@ final class PageRun<O> {
 
   private boolean runRounds(List<CommitLogRecord> page, Sink sink) throws InterruptedException {
     var buffer = new ReorderBuffer(page.getFirst().offset(), maxBytes);
+    var repeats =
+        new RepeatPolicy(group.settings.options().delivery(), group.settings.maxRepeats());
     for (int repeated = 0; ; ) {
       List<CommitLogRecord> open =
-          (group.keyOrder ? KeyOrder.select(page, buffer) : page)
+          (group.settings.keyOrder() ? KeyOrder.select(page, buffer) : page)
               .stream()
                   .filter(each -> buffer.lacks(each.offset()))
                   .limit(Math.max(1, Math.min(maxRecords, maxBytes / Math.max(1, largestBytes))))
@@ -128,7 +130,7 @@ final class PageRun<O> {
       if (open.isEmpty()) {
         return true;
       }
-      var round = new Round(buffer);
+      var round = new Round(buffer, repeats);
       if (!awaitTurn(sink) || !round.run(open, sink)) {
         return false;
       }
@@ -169,18 +171,20 @@ final class PageRun<O> {
   private final class Round {
 
     private final ReorderBuffer buffer;
+    private final RepeatPolicy repeats;
     private boolean ended;
 
     // Written by the collecting thread, and read after it has ended.
     private int largest;
     private @Nullable InputOutcome<CommitLogRecord, O> undecided;
 
-    Round(ReorderBuffer buffer) {
+    Round(ReorderBuffer buffer, RepeatPolicy repeats) {
       this.buffer = buffer;
+      this.repeats = repeats;
     }
 
     boolean run(List<CommitLogRecord> records, Sink sink) throws InterruptedException {
-      try (var outcomes = engine.stream(computation, records, group.taskOptions())) {
+      try (var outcomes = engine.stream(computation, records, group.settings.taskOptions())) {
         var collector = new FutureTask<>(() -> collect(outcomes.iterator()));
         Thread.ofVirtual().name("log-outcomes-" + group.name).start(collector);
         try {
@@ -205,10 +209,11 @@ final class PageRun<O> {
       try {
         while (outcomes.hasNext()) {
           InputOutcome<CommitLogRecord, O> next = outcomes.next();
-          if (group.keyOrder) {
+          if (group.settings.keyOrder()) {
             abandoned.addFrom(next.outcome().receipt());
           }
-          if (outages.isDecided(next.outcome())) {
+          if (outages.isDecided(next.outcome())
+              || !repeats.tryRepeat(next.input().offset(), next.outcome())) {
             add(outputOf(next.input(), next.outcome()));
           } else {
             undecided = next;

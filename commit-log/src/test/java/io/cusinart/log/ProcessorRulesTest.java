@@ -3,6 +3,7 @@ package io.cusinart.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.api.Delivery;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
@@ -146,5 +147,30 @@ final class ProcessorRulesTest {
         .singleElement()
         .asString()
         .startsWith("Offset 5 of [orders] has held up group [g]");
+  }
+
+  private static Outcome<?> timeout(boolean started) {
+    return new Outcome.Cancelled<>(
+        started, Outcome.Cause.DEADLINE, receiptOf(Receipt.End.CANCELLED));
+  }
+
+  @Test
+  void atMostOnceTaskIsRepeatedAfterATimeoutOnlyIfItHasNotStarted() {
+    var repeats = new RepeatPolicy(Delivery.atMostOnce(), RepeatPolicy.UNLIMITED);
+
+    assertThat(repeats.tryRepeat(0, timeout(false))).isTrue();
+    assertThat(repeats.tryRepeat(0, timeout(true))).isFalse();
+  }
+
+  @Test
+  void limitCountsTheTimeoutsOfEachRecordButNoLostTasks() {
+    var repeats = new RepeatPolicy(Delivery.DEFAULT, 1);
+    var lost = new Outcome.Unknown<>("lost", receiptOf(Receipt.End.SUSPECTED));
+
+    assertThat(repeats.tryRepeat(0, lost)).isTrue();
+    assertThat(repeats.tryRepeat(0, timeout(true))).isTrue();
+    assertThat(repeats.tryRepeat(1, timeout(false))).isTrue();
+    assertThat(repeats.tryRepeat(0, timeout(false))).isFalse();
+    assertThat(repeats.tryRepeat(0, lost)).isTrue();
   }
 }

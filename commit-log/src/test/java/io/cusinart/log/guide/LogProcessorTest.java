@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.api.Delivery;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -335,5 +337,48 @@ final class LogProcessorTest {
         .satisfiesExactly(
             first -> assertThat(first).contains("An append to [typo] has failed: there is no log"),
             last -> assertThat(last).contains("[100] appends have failed; 0 of them"));
+  }
+
+  /** Appends its record to a log in each run, and then reports that the bank has not answered. */
+  private record Charge(String log) implements DistributedComputation<CommitLogRecord, String> {
+    @Override
+    public String execute(CommitLogRecord record, TaskContext task) {
+      Stages.join(task.service(CommitLogs.class).get(log).append(List.of(record)));
+      throw new RuntimeFailure.Indeterminate("the bank has not confirmed the charge");
+    }
+  }
+
+  /** Returns how often a record runs before it becomes a dead letter. */
+  private int countCharges(String name, UnaryOperator<ConsumerGroup> settings) {
+    try (var logs = CommitLogs.open(node.services())) {
+      Stages.join(logs.create(name).append(null, "a"));
+      CommitLog charges = logs.create(name + "-charges");
+      CommitLog failures = logs.create(name + "-failed");
+
+      settings
+          .apply(logs.get(name).group("g"))
+          .failuresTo(failures)
+          .process(node.engine(), new Charge(charges.name()))
+          .awaitEnd();
+
+      assertThat(readAll(failures, 0).getFirst().header("error").orElseThrow())
+          .contains("has not confirmed");
+      return readAll(charges, 0).size();
+    }
+  }
+
+  @Test
+  void failedAtMostOnceTaskIsNotRepeated() {
+    Options once = Options.DEFAULT.withDelivery(Delivery.atMostOnce());
+
+    assertThat(countCharges("once", group -> group.withOptions(once))).isOne();
+  }
+
+  @Test
+  void recordFailsAfterItsLastRepeat() {
+    assertThat(countCharges("limited", group -> group.withMaxRepeats(2).inKeyOrder())).isEqualTo(3);
+    assertThatThrownBy(() -> countCharges("negative", group -> group.withMaxRepeats(-1)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessage("repeats must be 0 or more but is -1");
   }
 }
