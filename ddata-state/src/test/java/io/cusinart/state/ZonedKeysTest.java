@@ -10,6 +10,7 @@ import io.cusinart.state.internal.handles.SchemaStore;
 import io.cusinart.state.internal.handles.ValueCodec;
 import java.time.ZonedDateTime;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,7 @@ final class ZonedKeysTest {
 
       for (Object key :
           List.of(time, List.of(time), new Object[] {time}, new ZonedDateTime[] {time})) {
-        var stored = new EncodedValue(objects.encodeWithLocalTimes(key, schemas));
+        var stored = new EncodedValue(objects.encodeWithLocalTimes(key, schemas, Map.of()));
 
         assertThat(values.encode(key)).isNotEqualTo(stored);
         assertThat(ElementKey.of(values, key).matches(stored)).as("%s", key).isTrue();

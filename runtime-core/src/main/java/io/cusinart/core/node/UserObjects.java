@@ -1,6 +1,7 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.handles.TimeFormat;
 import io.cusinart.core.internal.schemas.EvolvingCodec;
 import io.cusinart.core.internal.schemas.SchemaRegistry;
 import io.cusinart.core.internal.schemas.UnknownComponent;
@@ -27,8 +28,14 @@ record UserObjects(UserObjectCodec codec, boolean isShipped) implements ObjectCo
   }
 
   @Override
-  public byte[] encodeWithLocalTimes(Object value, SchemaRegistry schemas) {
-    return codec.encodeWithLocalTimes(value, schemas);
+  public byte[] encodeWithLocalTimes(
+      Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept) {
+    return codec.encodeStored(value, schemas, kept, TimeFormat.LOCAL);
+  }
+
+  @Override
+  public byte[] encodeWithLocalTimes(@Nullable Object value) {
+    return codec.pack(value, TimeFormat.LOCAL).bytes();
   }
 
   @Override

@@ -172,21 +172,23 @@ public final class UserObjectCodec {
   /** See {@link EvolvingCodec#encode}. Blocks if the registry does. */
   public byte[] encodeStored(
       Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept) {
+    return encodeStored(value, schemas, kept, TimeFormat.LOCAL_WITH_OFFSET);
+  }
+
+  /** Encodes a value to be stored, with times in this format. Blocks if the registry does. */
+  public byte[] encodeStored(
+      Object value,
+      SchemaRegistry schemas,
+      Map<Object, List<UnknownComponent>> kept,
+      TimeFormat times) {
     KeptComponentWriter writer = kept.isEmpty() ? null : new KeptComponentWriter(kept);
-    KryoSession session = acquireSession();
+    KryoSession session = acquireSession(times);
     session.schemas().beginWrite(schemas, writer);
     byte[] bytes = requireNoResults(packWith(session, value)).bytes();
     if (writer != null) {
       writer.requireAllWritten();
     }
     return bytes;
-  }
-
-  /** See {@link EvolvingCodec#encodeWithLocalTimes}. Blocks if the registry does. */
-  public byte[] encodeWithLocalTimes(Object value, SchemaRegistry schemas) {
-    KryoSession session = acquireSession(TimeFormat.LOCAL);
-    session.schemas().beginWrite(schemas, null);
-    return requireNoResults(packWith(session, value)).bytes();
   }
 
   private Payload packWith(KryoSession session, @Nullable Object value) {

@@ -31,6 +31,10 @@ public record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
         objects instanceof EvolvingCodec evolving
             ? evolving.encode(value, schemas, kept)
             : objects.encode(value);
+    if (bytes.length > StateContext.MAX_VALUE_BYTES && objects instanceof EvolvingCodec evolving) {
+      // Earlier releases have accepted this value if it fits without the offsets of its times.
+      bytes = evolving.encodeWithLocalTimes(value, schemas, kept);
+    }
     if (bytes.length > StateContext.MAX_VALUE_BYTES) {
       throw new RuntimeFailure.Invalid(
           "a value of %s takes %d bytes encoded, more than %d; split it over several names, or store a reference to it"
@@ -52,7 +56,7 @@ public record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
     if (comparable || !(objects instanceof EvolvingCodec evolving)) {
       return encoded;
     }
-    var local = new EncodedValue(evolving.encodeWithLocalTimes(key, schemas));
+    var local = new EncodedValue(evolving.encodeWithLocalTimes(key, schemas, Map.of()));
     return local.equals(encoded) || isEqual(key, EncodedValue.hashOf(key), encoded)
         ? encoded
         : local;

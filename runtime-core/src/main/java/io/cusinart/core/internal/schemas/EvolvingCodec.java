@@ -19,7 +19,11 @@ public interface EvolvingCodec {
   byte[] encode(Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept);
 
   /** Encodes an object with its times in the format of earlier releases, which has no offset. */
-  byte[] encodeWithLocalTimes(Object value, SchemaRegistry schemas);
+  byte[] encodeWithLocalTimes(
+      Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept);
+
+  /** Encodes an object with its times in the format of earlier releases, and without schemas. */
+  byte[] encodeWithLocalTimes(@Nullable Object value);
 
   /**
    * Decodes an object, and registers the schemas of its classes.
