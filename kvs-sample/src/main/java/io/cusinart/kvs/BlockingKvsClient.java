@@ -15,16 +15,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * The calls of a {@link KvsClient} as methods that wait and throw its failures. Thread-safe.
  *
- * <p>When a task is cancelled, its current or next call throws {@link CancellationException}, but
- * is still carried out. Later calls work, so that the task can clean up, and so do the calls of
- * other interrupted threads.
+ * <p>A cancelled task can clean up: its next ten calls work, and so do all that it makes within a
+ * second of the first. If it goes on, or if the store does not reply soon, that one call throws
+ * {@link CancellationException}, but is still carried out. Later calls work again, and so do the
+ * calls of other interrupted threads.
  */
 public final class BlockingKvsClient {
+  /** How much longer a call waits for its reply when its task is cancelled. */
+  private static final Duration INTERRUPTED_CALL_TIMEOUT = Duration.ofSeconds(1);
+
+  /**
+   * How long a later call waits, which probably cleans up. It outlasts the election of a leader.
+   */
+  private static final Duration CLEANUP_CALL_TIMEOUT = Duration.ofSeconds(5);
+
   private final KvsClient client;
 
   BlockingKvsClient(KvsClient client) {
@@ -35,7 +45,11 @@ public final class BlockingKvsClient {
   static <T> T await(CompletionStage<T> stage) {
     CompletableFuture<T> reply = stage.toCompletableFuture();
     CallingBody task = BodyThreads.caller();
-    if (task != null && isInterruptedWhileWaiting(reply) && task.takeCancellation()) {
+    Duration timeout =
+        Thread.currentThread().isInterrupted() ? CLEANUP_CALL_TIMEOUT : INTERRUPTED_CALL_TIMEOUT;
+    if (task != null
+        && isInterruptedWhileWaiting(reply)
+        && task.takeCancellation(isStalled(reply, timeout))) {
       throw new CancellationException(
           "the task was cancelled while it waited for the key-value store");
     }
@@ -59,6 +73,14 @@ public final class BlockingKvsClient {
       // The caller gets the failure from the reply.
     }
     return Thread.currentThread().isInterrupted();
+  }
+
+  /** Waits briefly for a reply, whatever the interrupt status is. */
+  private static boolean isStalled(CompletableFuture<?> reply, Duration timeout) {
+    return reply
+        .handle((_, _) -> false)
+        .completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   /** Reads a key. */

@@ -49,13 +49,13 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   private final EndListener listener;
   private final AttemptBody body;
   private final ChildTasks children = new ChildTasks();
+  private final CleanupAllowance cleanup = new CleanupAllowance();
   private final AttemptClock clock;
 
   private Phase phase = Phase.QUEUED;
   private @Nullable Thread thread;
   private volatile boolean cancelled;
   private volatile boolean fetching;
-  private boolean cancellationTaken;
   private long interruptedNanos;
   private long lastProgressNanos;
   private @Nullable BatchCursor cursor;
@@ -371,10 +371,8 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   }
 
   @Override
-  public synchronized boolean takeCancellation() {
-    boolean first = cancelled && !cancellationTaken;
-    cancellationTaken = cancelled;
-    return first;
+  public synchronized boolean takeCancellation(boolean stalled) {
+    return cancelled && cleanup.endsCall(stalled, System.nanoTime());
   }
 
   @Override
