@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -86,22 +87,35 @@ public final class KvsMap extends AbstractMap<String, String>
     return putIf(Condition.NONE, key, value, Lifetime.UNLIMITED);
   }
 
-  /** Sets keys in batches, in any order and not atomically. After a failure, some may be set. */
+  /**
+   * Sets keys in batches, in any order and not atomically. After a failure, some may be set. The
+   * last entry of an ordered map, such as a {@link SequencedMap}, is set only after all others, so
+   * it can mark them as complete.
+   */
   @Override
   public void putAll(Map<? extends String, ? extends String> entries) {
+    // An unmodifiable view of a sequenced map shows its order only by its spliterator.
+    boolean ordered =
+        entries instanceof SequencedMap
+            || entries.entrySet().spliterator().hasCharacteristics(Spliterator.ORDERED);
     var remaining = entries.entrySet().iterator();
     while (remaining.hasNext()) {
-      putBatch(remaining);
+      putBatch(remaining, ordered);
     }
   }
 
   /** Sends nothing after an invalid entry, and waits for all earlier ones even then. */
-  private void putBatch(Iterator<? extends Map.Entry<? extends String, ? extends String>> entries) {
+  private void putBatch(
+      Iterator<? extends Map.Entry<? extends String, ? extends String>> entries,
+      boolean endsInOrder) {
     var sent = new ArrayList<CompletableFuture<?>>();
     try {
       for (long bytes = 0;
           entries.hasNext() && sent.size() < BATCH_CALLS && bytes < BATCH_BYTES; ) {
         var entry = entries.next();
+        if (endsInOrder && !entries.hasNext()) {
+          awaitAll(sent);
+        }
         Bytes value = Bytes.of(entry.getValue());
         sent.add(client.put(Bytes.of(entry.getKey()), value).toCompletableFuture());
         bytes += value.length();
@@ -110,8 +124,15 @@ public final class KvsMap extends AbstractMap<String, String>
         }
       }
     } finally {
-      await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)));
+      awaitAll(sent);
     }
+  }
+
+  /** Waits for calls, and removes them from the list. */
+  private static void awaitAll(List<CompletableFuture<?>> calls) {
+    var all = CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+    calls.clear();
+    await(all);
   }
 
   private @Nullable String putIf(Condition condition, String key, String value, Lifetime lifetime) {

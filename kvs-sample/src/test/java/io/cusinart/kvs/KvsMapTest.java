@@ -16,6 +16,7 @@ import io.cusinart.kvs.store.TestScheduler;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -117,5 +118,21 @@ final class KvsMapTest {
     assertThatThrownBy(() -> map.putAll(entries)).isInstanceOf(RuntimeFailure.Invalid.class);
 
     assertThat(map.keySet()).containsExactly("a");
+  }
+
+  @Test
+  void lastEntryOfAnOrderedMapIsSentOnlyAfterAllOthersAreAcknowledged() {
+    var catalog = new LinkedHashMap<>(entries(30));
+    catalog.put("ready", "yes");
+
+    for (Map<String, String> ordered : List.of(catalog, Collections.unmodifiableMap(catalog))) {
+      shards.setFault(InProcessShards.Fault.REPLIES_LOST);
+      assertThatThrownBy(() -> map.putAll(ordered)).isInstanceOf(RuntimeFailure.class);
+      shards.setFault(InProcessShards.Fault.NONE);
+      assertThat(map.get("ready")).isNull();
+    }
+
+    map.putAll(catalog);
+    assertThat(new HashMap<>(map)).isEqualTo(catalog);
   }
 }
