@@ -3,6 +3,7 @@ package io.cusinart.kvs;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.memory.Allowance;
 import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.internal.plugins.ServiceLookup;
 import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerId;
@@ -13,7 +14,6 @@ import io.cusinart.kvs.store.StoreBatch;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
@@ -30,7 +30,7 @@ record StoreDescription(int shards, int replicas, int keyBytes, int valueBytes, 
   /** The request for the description. */
   record Request() {}
 
-  private static final PeerProtocol<Request, StoreDescription> PROTOCOL =
+  static final PeerProtocol<Request, StoreDescription> PROTOCOL =
       PeerProtocol.of(
           "kvs-description", RecordCodec.of(Request.class), RecordCodec.of(StoreDescription.class));
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
@@ -61,7 +61,7 @@ record StoreDescription(int shards, int replicas, int keyBytes, int valueBytes, 
   static StoreDescription fetch(KernelServices node, Duration timeout) {
     try (var servers =
         node.peers().register(PROTOCOL, (_, _) -> KvsCommands.invalid("this node is a client"))) {
-      var problem = new AtomicReference<>("no worker is known");
+      var lookup = new ServiceLookup();
       return Polling.until(
               timeout,
               RETRY_AFTER,
@@ -70,15 +70,16 @@ record StoreDescription(int shards, int replicas, int keyBytes, int valueBytes, 
                   try {
                     return Optional.of(BlockingKvsClient.await(servers.call(each, new Request())));
                   } catch (RuntimeFailure failure) {
-                    problem.set(String.valueOf(failure.getMessage()));
+                    lookup.recordFailure(each, failure);
                   }
                 }
                 return Optional.empty();
               })
           .orElseThrow(() ->
-              new RuntimeFailure.Unavailable(
-                  "no node of the cluster has a key-value store (%s); start them with `cusinart kvs-server`, or with --service kvs"
-                      .formatted(problem.get()),
+              lookup.toFailure(
+                  node.membership().now(),
+                  "a key-value store",
+                  "start the nodes with `cusinart kvs-server`, or with --service kvs",
                   RETRY_AFTER));
     }
   }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,6 +39,25 @@ final class KvsConnectTest {
       shared.close();
       KvsClient.connect(node.services()).close();
       assertThat(shared.asMap()).containsEntry("key", "value");
+    }
+  }
+
+  @Test
+  void storeIsUnavailableWhileAWorkerThatMayRunItIsBusy() {
+    var busy = new RuntimeFailure.Unavailable("too many requests", Duration.ZERO);
+    try (LocalCluster cluster = Cusinart.local(2);
+        var _ =
+            cluster
+                .nodes()
+                .getFirst()
+                .services()
+                .peers()
+                .register(
+                    StoreDescription.PROTOCOL, (_, _) -> CompletableFuture.failedStage(busy));
+        var node = Cusinart.connect(cluster.nodes().getFirst().self().address())) {
+      assertThatThrownBy(() -> node.services().service(KvsClient.class))
+          .isInstanceOf(RuntimeFailure.Unavailable.class)
+          .hasMessageContainingAll("too many requests", "try again");
     }
   }
 }

@@ -5,6 +5,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.internal.plugins.ServiceLookup;
 import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
@@ -136,7 +137,7 @@ public final class LogConnection implements AutoCloseable {
     var refusal = new RuntimeFailure.Invalid("this node is a client");
     try (var workers =
         node.peers().register(PROTOCOL, (_, _) -> CompletableFuture.failedStage(refusal))) {
-      var problem = new AtomicReference<>("no worker is known");
+      var lookup = new ServiceLookup();
       return Polling.until(
               FIND_TIMEOUT,
               RETRY_AFTER,
@@ -145,15 +146,16 @@ public final class LogConnection implements AutoCloseable {
                   try {
                     return Optional.of(Stages.join(workers.call(each, new Request())));
                   } catch (RuntimeFailure failure) {
-                    problem.set(String.valueOf(failure.getMessage()));
+                    lookup.recordFailure(each, failure);
                   }
                 }
                 return Optional.empty();
               })
           .orElseThrow(() ->
-              new RuntimeFailure.Unavailable(
-                  "no node of the cluster has a commit log (%s); start them with `cusinart log serve`, or with --service log"
-                      .formatted(problem.get()),
+              lookup.toFailure(
+                  node.membership().now(),
+                  "a commit log",
+                  "start the nodes with `cusinart log serve`, or with --service log",
                   RETRY_AFTER));
     }
   }

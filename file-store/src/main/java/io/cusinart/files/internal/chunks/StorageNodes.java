@@ -3,6 +3,7 @@ package io.cusinart.files.internal.chunks;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.plugins.ServiceLookup;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
@@ -43,6 +44,7 @@ public final class StorageNodes implements AutoCloseable {
   /** Workers that have refused an exchange, which they do unless they run the store. */
   private final Set<PeerId> refusing = ConcurrentHashMap.newKeySet();
 
+  private final ServiceLookup lookup = new ServiceLookup();
   private final Supplier<Optional<StorageReport>> measure;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final PeerClient<Exchange, Exchange> peers;
@@ -75,6 +77,7 @@ public final class StorageNodes implements AutoCloseable {
   private void onMembers(MembershipView view) {
     reports.keySet().retainAll(view.others());
     refusing.retainAll(view.others());
+    lookup.retainMembers(view);
     changedNanos = node.scheduler().nanoTime();
     listeners.forEach(Runnable::run);
   }
@@ -136,12 +139,22 @@ public final class StorageNodes implements AutoCloseable {
         .call(peer, request)
         .thenAccept(reply -> record(peer, reply))
         .exceptionally(failed -> {
+          lookup.recordFailure(peer, failed);
           if (!(PeerClient.causeOf(failed) instanceof RuntimeFailure.Indeterminate)) {
             refusing.add(peer);
           }
           return null;
         })
         .toCompletableFuture();
+  }
+
+  /** Returns the failure for a client that has found no node of the store. */
+  public RuntimeFailure.Unavailable notFound(Duration retryAfter) {
+    return lookup.toFailure(
+        node.membership().now(),
+        "a file store",
+        "start the nodes with --service files, or with `cusinart files serve`",
+        retryAfter);
   }
 
   private boolean hasChangedRecently() {

@@ -111,10 +111,7 @@ public final class FileStore implements AutoCloseable {
               Stages.join(nodes.exchange());
               return nodes.all().stream().findAny();
             })
-        .orElseThrow(() ->
-            new RuntimeFailure.Unavailable(
-                "no node of the cluster has a file store; start them with --service files, or with `cusinart files serve`",
-                RETRY_AFTER));
+        .orElseThrow(() -> nodes.notFound(RETRY_AFTER));
   }
 
   /** Returns the directory. */

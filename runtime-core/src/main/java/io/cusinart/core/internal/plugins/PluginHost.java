@@ -235,10 +235,10 @@ public final class PluginHost {
           .findFirst()
           .ifPresent(plugin -> plugin.provideOnClient(node));
     } catch (RuntimeFailure.Unavailable notFound) {
-      // If workers are reachable, they lack the service, which is Invalid on every node.
-      throw node.membership().now().trustedOthers().isEmpty()
-          ? notFound
-          : new RuntimeFailure.Invalid(notFound.getMessage());
+      // A service that the workers lack is Invalid on every node.
+      throw ServiceLookup.isRefusal(notFound)
+          ? new RuntimeFailure.Invalid(notFound.getMessage())
+          : notFound;
     }
   }
 
