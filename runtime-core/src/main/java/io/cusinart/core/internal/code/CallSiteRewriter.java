@@ -17,6 +17,8 @@ import java.lang.classfile.MethodBuilder;
 import java.lang.classfile.MethodElement;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
+import java.lang.classfile.TypeKind;
+import java.lang.classfile.attribute.CodeAttribute;
 import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.constantpool.ConstantPool;
 import java.lang.classfile.constantpool.LoadableConstantEntry;
@@ -128,8 +130,12 @@ final class CallSiteRewriter {
     }
     try {
       // The changes keep the stack as it is at every branch, so the old stack maps stay valid.
-      // Computing new ones would have to load other classes.
-      var format = ClassFile.of(ClassFile.StackMapsOption.DROP_STACK_MAPS);
+      // Computing new ones would have to load other classes. Widening a jump would add a branch
+      // target without a stack map, so such a class stays as it is.
+      var format =
+          ClassFile.of(
+              ClassFile.StackMapsOption.DROP_STACK_MAPS,
+              ClassFile.ShortJumpsOption.FAIL_ON_SHORT_JUMPS);
       ClassModel model = format.parse(classFile);
       return model.methods().stream().anyMatch(CallSiteRewriter::hasCall)
           ? format.transformClass(
@@ -210,11 +216,23 @@ final class CallSiteRewriter {
   private static void rewriteMethod(MethodBuilder method, MethodElement element) {
     if (element instanceof CodeModel code) {
       method.withCode(builder -> {
+        reserveLocals(builder, ((CodeAttribute) code).maxLocals());
         code.forEach(each -> rewriteElement(builder, each));
         code.findAttribute(Attributes.stackMapTable()).ifPresent(builder::with);
       });
     } else {
       method.with(element);
+    }
+  }
+
+  /**
+   * Keeps the number of local variables. The builder counts only the slots that instructions use,
+   * but the debug tables and stack maps of compilers such as Clojure's may name more.
+   */
+  private static void reserveLocals(CodeBuilder code, int maxLocals) {
+    int firstAfterParameters = code.allocateLocal(TypeKind.REFERENCE);
+    if (firstAfterParameters < maxLocals) {
+      code.aconst_null().astore(maxLocals - 1);
     }
   }
 
