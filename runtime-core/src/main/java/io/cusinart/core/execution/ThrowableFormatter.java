@@ -1,10 +1,14 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.internal.FailedInputException;
+import io.cusinart.core.internal.exceptions.StackFrames;
 import io.cusinart.core.protocol.Reply;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,14 +26,38 @@ final class ThrowableFormatter {
   private static final int MAX_STACK_CHARS = 16_000;
   private static final int MAX_MESSAGE_CHARS = 2_000;
 
+  /** The room that keeps the class of an exception and the beginning of its message. */
+  private static final int MIN_MESSAGE_CHARS = 200;
+
+  /** The room for the mark of omitted characters. */
+  private static final int MARK_CHARS = 33;
+
   /**
-   * Maximum number of frames for each exception. The stack trace of an endless recursion has a
-   * thousand frames, which would leave no space for the cause.
+   * Maximum number of innermost frames for each exception. The stack trace of an endless recursion
+   * has a thousand frames, which would leave no space for the cause.
    */
   private static final int MAX_FRAMES = 60;
 
-  /** Maximum number of exceptions in one tree of causes. */
+  /** Maximum number of exceptions before the root cause, and of suppressed ones. */
   private static final int MAX_EXCEPTIONS = 20;
+
+  /** Ends the search for a root cause, because {@code getCause} is user code. */
+  private static final int MAX_CHAIN_LENGTH = 10_000;
+
+  /** The divisor of the limits at which one frame of each exception is left. */
+  private static final int MAX_DIVISOR = 32;
+
+  private static final String CAUSED = "Caused by: ";
+  private static final String SUPPRESSED = "Suppressed: ";
+
+  /** The exceptions that optimized code may throw without a message and a stack trace. */
+  private static final Set<Class<?>> PREALLOCATED =
+      Set.of(
+          NullPointerException.class,
+          ArithmeticException.class,
+          ArrayIndexOutOfBoundsException.class,
+          ArrayStoreException.class,
+          ClassCastException.class);
 
   private static final String RUNTIME_PACKAGE = ThrowableFormatter.class.getPackageName() + ".";
   private static final String CALLABLE_ADAPTER = "io.cusinart.core.engine.CallableComputation";
@@ -37,8 +65,12 @@ final class ThrowableFormatter {
 
   private final StringBuilder text = new StringBuilder();
   private final Set<Throwable> printed = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final int divisor;
+  private int suppressedRoom = MAX_EXCEPTIONS;
 
-  private ThrowableFormatter() {}
+  private ThrowableFormatter(int divisor) {
+    this.divisor = divisor;
+  }
 
   /** Describes an exception with its causes and suppressed exceptions. */
   static Reply.Flaw of(Throwable thrown) {
@@ -57,6 +89,11 @@ final class ThrowableFormatter {
 
   /** Adds the cause to the errors of a static initializer, which do not tell it themselves. */
   private static @Nullable String messageOf(Throwable thrown) {
+    if (PREALLOCATED.contains(thrown.getClass())
+        && thrown.getMessage() == null
+        && thrown.getStackTrace().length == 0) {
+      return "no message or line; start the worker's JVM with -XX:-OmitStackTraceInFastThrow to get them";
+    }
     Throwable cause = thrown.getCause();
     if (thrown instanceof ExceptionInInitializerError && cause != null) {
       return "a static initializer threw " + cause;
@@ -77,30 +114,74 @@ final class ThrowableFormatter {
     }
   }
 
+  /** Halves the frames and the message of each exception until the whole tree fits. */
   private static String stackOf(Throwable thrown) {
-    var formatter = new ThrowableFormatter();
-    formatter.print(thrown, "", "", NO_FRAMES);
-    return cut(formatter.text.toString(), MAX_STACK_CHARS);
-  }
-
-  private void print(
-      Throwable thrown, String indent, String caption, StackTraceElement[] enclosing) {
-    if (printed.size() == MAX_EXCEPTIONS || !printed.add(thrown)) {
-      return;
-    }
-    String header = orFailure(() -> cut(thrown.toString(), MAX_MESSAGE_CHARS));
-    text.append(indent).append(caption).append(header.replaceAll("\\R", "\n    ")).append('\n');
-    StackTraceElement[] frames = thrown.getStackTrace();
-    printFrames(frames, indent, enclosing);
-    for (Throwable each : thrown.getSuppressed()) {
-      if (!(each instanceof FailedInputException)) {
-        print(each, indent + '\t', "Suppressed: ", frames);
+    for (int divisor = 1; ; divisor *= 2) {
+      var formatter = new ThrowableFormatter(divisor);
+      formatter.printChain(thrown, "", "", NO_FRAMES);
+      if (formatter.text.length() <= MAX_STACK_CHARS || divisor == MAX_DIVISOR) {
+        return abbreviate(formatter.text.toString(), MAX_STACK_CHARS);
       }
     }
-    Throwable cause = thrown.getCause();
-    if (cause != null) {
-      print(cause, indent, "Caused by: ", frames);
+  }
+
+  /** Prints an exception and its causes. A long chain keeps its beginning and its root cause. */
+  private void printChain(
+      Throwable first, String indent, String caption, StackTraceElement[] enclosing) {
+    var chain = new ArrayList<Throwable>();
+    for (Throwable each = first;
+        each != null && chain.size() < MAX_CHAIN_LENGTH && printed.add(each);
+        each = each.getCause()) {
+      chain.add(each);
     }
+    // A chain of the task's own exception is printed even if suppressed ones have used the room.
+    int leading = indent.isEmpty() ? MAX_EXCEPTIONS : Math.max(1, suppressedRoom);
+    StackTraceElement[] previous = enclosing;
+    for (int i = 0; i < chain.size(); i++) {
+      if (i == leading && i < chain.size() - 1) {
+        printHeader(indent, CAUSED, "[%s causes omitted]".formatted(chain.size() - 1 - i));
+        printFrames(NO_FRAMES, indent, NO_FRAMES);
+        i = chain.size() - 1;
+        previous = NO_FRAMES;
+      }
+      previous = print(chain.get(i), indent, i == 0 ? caption : CAUSED, previous);
+    }
+  }
+
+  /** Prints an exception with those that it has suppressed, and returns its frames. */
+  private StackTraceElement[] print(
+      Throwable thrown, String indent, String caption, StackTraceElement[] enclosing) {
+    if (!indent.isEmpty()) {
+      suppressedRoom--;
+    }
+    printHeader(
+        indent,
+        caption,
+        orFailure(() ->
+            abbreviate(
+                thrown.toString(), Math.max(MIN_MESSAGE_CHARS, MAX_MESSAGE_CHARS / divisor))));
+    StackTraceElement[] frames = thrown.getStackTrace();
+    printFrames(frames, indent, enclosing);
+    int omitted = 0;
+    for (Throwable each : thrown.getSuppressed()) {
+      if (each instanceof FailedInputException) {
+        continue;
+      }
+      if (suppressedRoom > 0) {
+        printChain(each, indent + '\t', SUPPRESSED, frames);
+      } else {
+        omitted++;
+      }
+    }
+    if (omitted > 0) {
+      printHeader(indent + '\t', SUPPRESSED, "[%s exceptions omitted]".formatted(omitted));
+      printFrames(NO_FRAMES, indent + '\t', NO_FRAMES);
+    }
+    return frames;
+  }
+
+  private void printHeader(String indent, String caption, String header) {
+    text.append(indent).append(caption).append(header.replaceAll("\\R", "\n    ")).append('\n');
   }
 
   private void printFrames(
@@ -115,9 +196,14 @@ final class ThrowableFormatter {
     while (first < end && isRuntime(frames[first])) {
       first++;
     }
-    int last = Math.min(end, first + MAX_FRAMES);
-    for (int i = first; i < last && !isRuntime(frames[i]); i++) {
-      text.append(indent).append("\tat ").append(frames[i]).append('\n');
+    List<StackTraceElement> own =
+        Arrays.stream(frames, first, end).takeWhile(frame -> !isRuntime(frame)).toList();
+    if (own.isEmpty() && !indent.isEmpty()) {
+      // Clients would take the following exceptions for a part of this one's message.
+      text.append(indent).append("\t... 0 more\n");
+    }
+    for (StackTraceElement each : StackFrames.shorten(own, MAX_FRAMES / divisor)) {
+      text.append(indent).append("\tat ").append(each).append('\n');
     }
   }
 
@@ -127,6 +213,18 @@ final class ThrowableFormatter {
   private static boolean isRuntime(StackTraceElement frame) {
     String name = frame.getClassName();
     return name.startsWith(RUNTIME_PACKAGE) || name.equals(CALLABLE_ADAPTER);
+  }
+
+  /** Replaces the middle of a long text by the number of its characters. */
+  private static String abbreviate(String text, int maxChars) {
+    if (text.length() <= maxChars) {
+      return cut(text, maxChars);
+    }
+    int kept = maxChars - MARK_CHARS;
+    int tail = kept / 4;
+    String mark = " [%s characters omitted] ".formatted(text.length() - kept);
+    return cut(
+        text.substring(0, kept - tail) + mark + text.substring(text.length() - tail), maxChars);
   }
 
   /** Returns a message that is not null and not too long. */

@@ -165,4 +165,71 @@ class ThrowableFormatterTest {
     assertThat(outer.remoteType()).isEqualTo(ComputationFailed.class.getName());
     assertThat(outer).hasRootCauseMessage("java.lang.IllegalStateException: no page");
   }
+
+  /** Sets frames of the JDK, with one of the program at {@code place} and one at the end. */
+  private static <T extends Throwable> T thrownBelow(int depth, int place, T thrown) {
+    var frames = new StackTraceElement[depth];
+    Arrays.setAll(
+        frames, i -> new StackTraceElement("java.util.stream.Pipeline", "accept", "P.java", i + 1));
+    frames[place] = new StackTraceElement("com.acme.Body", "read", FILE, 5);
+    frames[depth - 1] = new StackTraceElement("com.acme.Body", "execute", FILE, 9);
+    thrown.setStackTrace(frames);
+    return thrown;
+  }
+
+  @Test
+  void longStackTraceKeepsBothEndsAndTheLineOfTheProgramAndCountsTheRest() {
+    var failed = sendAsText(thrownBelow(500, 200, new IllegalStateException("deep")));
+
+    assertThat(failed).hasMessageContaining(" at com.acme.Body.read(Body.java:5) ");
+    assertThat(Objects.requireNonNull(failed.getCause()).getStackTrace())
+        .extracting(StackTraceElement::toString)
+        .hasSize(93)
+        .startsWith("java.util.stream.Pipeline.accept(P.java:1)")
+        .containsSequence(
+            "java.util.stream.Pipeline.accept(P.java:60)",
+            "java.stack.omitted(140 frames)",
+            "com.acme.Body.read(Body.java:5)",
+            "java.stack.omitted(269 frames)",
+            "java.util.stream.Pipeline.accept(P.java:471)")
+        .endsWith("com.acme.Body.execute(Body.java:9)");
+  }
+
+  @Test
+  void shortenedStackTraceOfANestedTaskIsNotShortenedAgain() {
+    var inner = sendAsText(thrownBelow(500, 200, new IllegalStateException("deep")));
+
+    assertThat(
+            ThrowableFormatter.of(thrownAt(6, new IllegalStateException("outer", inner.getCause())))
+                .stack())
+        .contains("omitted(140 frames)", "omitted(269 frames)");
+  }
+
+  @Test
+  void rootCauseOutlastsManyLongCausesAndSuppressedExceptions() {
+    Throwable thrown = thrownAt(7, new IllegalArgumentException("root"));
+    for (int i = 0; i < 50; i++) {
+      thrown =
+          thrownBelow(100 + i, 0, new IllegalStateException("x".repeat(5_000) + " end", thrown));
+      thrown.setStackTrace(Arrays.copyOf(thrown.getStackTrace(), 99 + i));
+    }
+    for (int i = 0; i < 30; i++) {
+      thrown.addSuppressed(thrownAt(8, new IllegalStateException("while closing")));
+    }
+
+    assertThat(ThrowableFormatter.of(thrown).stack())
+        .hasSizeLessThanOrEqualTo(16_000)
+        .contains(
+            "characters omitted] xxx", "x end", "[10 exceptions omitted]", "[30 causes omitted]");
+    assertThat(sendAsText(thrown)).hasRootCauseMessage("java.lang.IllegalArgumentException: root");
+  }
+
+  @Test
+  void exceptionThatTheCompilerHasPreallocatedNamesTheOptionForItsLine() {
+    var thrown = new ArithmeticException();
+    thrown.setStackTrace(new StackTraceElement[0]);
+
+    assertThat(sendAsText(thrown)).hasMessageContaining("-XX:-OmitStackTraceInFastThrow");
+    assertThat(sendAsText(thrownAt(5, thrown))).hasMessageEndingWith(": no message");
+  }
 }

@@ -3,6 +3,7 @@ package io.cusinart.core.internal.debug;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.execution.RunningAttempt;
 import io.cusinart.core.internal.admin.VerbTable;
+import io.cusinart.core.internal.exceptions.StackFrames;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -86,13 +87,15 @@ public final class StackCommands {
 
   /** Returns the frames of a body, without those of the pool below them. */
   private static List<String> framesOf(Thread thread) {
-    return Arrays.stream(thread.getStackTrace())
-        .takeWhile(frame ->
-            !frame
-                .getClassName()
-                .matches("io\\.cusinart\\.core\\.execution\\.(AttemptBody|BatchAttempt)"))
-        .filter(frame -> !frame.getClassName().contains("$$Lambda"))
-        .limit(MAX_FRAMES)
+    List<StackTraceElement> frames =
+        Arrays.stream(thread.getStackTrace())
+            .takeWhile(frame ->
+                !frame
+                    .getClassName()
+                    .matches("io\\.cusinart\\.core\\.execution\\.(AttemptBody|BatchAttempt)"))
+            .filter(frame -> !frame.getClassName().contains("$$Lambda"))
+            .toList();
+    return StackFrames.shorten(frames, MAX_FRAMES).stream()
         .map(StackTraceElement::toString)
         .toList();
   }
