@@ -243,13 +243,27 @@ use_aot_cache() { # DIRECTORY-OF-CACHES FILE
   flags+=("-XX:AOTCache=$folder/$file" -Xlog:aot=off "${aot_flags[@]}")
 }
 
+# Tests if an option chooses a collector, or names a file of options that may do so. Only a regular
+# file is read, because reading would empty a pipe.
+may_choose_collector() { # OPTION
+  local file
+  case $1 in
+    -XX:+Use*GC) return 0 ;;
+    @*) file=${1#@} ;;
+    -XX:VMOptionsFile=* | -XX:Flags=*) file=${1#*=} ;;
+    *) return 1 ;;
+  esac
+  [[ ! -f $file || $file == /dev/* ]] ||
+    LC_ALL=C grep -Eqs '\+Use[A-Za-z0-9]+GC|VMOptionsFile=|Flags=' -- "$file"
+}
+
 # Commands, and nodes with a heap below 1 GiB, get the serial collector. For programs and other
 # nodes the JVM chooses, which is G1 from two processors (decision 0034). It accepts only one choice
 # of a collector, so none is added to the user's.
 choose_collector() {
   local word small=
   for word in ${user_words[@]+"${user_words[@]}"}; do
-    [[ $word != -XX:+Use*GC ]] || return 0
+    ! may_choose_collector "$word" || return 0
   done
   [[ -z $heap_bytes ]] || ((heap_bytes >= 1 << 30)) || small=yes
   [[ -n $runs_program || -n $runs_node && -z $small ]] || flags+=(-XX:+UseSerialGC)
@@ -364,6 +378,8 @@ exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
       fi
       ;;
   esac
+  # Optimized code would throw frequent exceptions without a message and a stack trace.
+  [[ -z $runs_node$runs_program ]] || tuning+=(-XX:-OmitStackTraceInFastThrow)
   flags+=(${tuning[@]+"${tuning[@]}"})
   use_aot_cache "$1" "$cache"
   exec_java io.cusinart.cli.Main ${arguments[@]+"${arguments[@]}"}

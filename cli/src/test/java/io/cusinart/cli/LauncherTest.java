@@ -322,6 +322,25 @@ final class LauncherTest {
     assertThat(run(Map.of(), "node").lines()).doesNotContain(serial);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "@, -XX:+UseG1GC, false",
+    "@, -Dshop=a, true",
+    "@, -XX:VMOptionsFile=more, false",
+    "-XX:VMOptionsFile=, -XX:+UseZGC, false",
+    "-XX:Flags=, +UseG1GC, false"
+  })
+  void fileOfOptionsMayChooseTheCollector(String prefix, String text, boolean serial)
+      throws IOException {
+    Files.writeString(directory.resolve("jvm.options"), text + "\r\n");
+
+    assertThat(
+            run(Map.of("CUSINART_OPTS", prefix + "jvm.options"), "status")
+                .lines()
+                .contains("-XX:+UseSerialGC"))
+        .isEqualTo(serial);
+  }
+
   @Test
   void programsGetTheCompilersAndTheCollectorOfPlainJava() {
     for (String command : List.of("submit", "replay")) {

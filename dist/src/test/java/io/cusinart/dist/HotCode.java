@@ -19,7 +19,8 @@ import javax.management.ObjectName;
  * Calls functions until the optimizing compiler has compiled them, and prints their results and the
  * layout of objects. {@link HotCodeIT} compares the output in Cusinart's JVMs with that under
  * {@code java}. Each function copies part of a new copy of an array, which JDK 25 and 26 compile
- * wrongly if objects have compact headers (JDK-8380060).
+ * wrongly if objects have compact headers (JDK-8380060). A second line tells whether a frequent
+ * exception has kept its stack trace, which it does not under {@code java}.
  */
 public final class HotCode {
 
@@ -28,7 +29,7 @@ public final class HotCode {
 
   /** One line calls all of these, so that the compiler inlines none of them there. */
   private static final Map<String, Supplier<Object>> FUNCTIONS =
-      Map.of("token", new Token(), "key", new Key(), "field", new Field());
+      Map.of("token", new Token(), "key", new Key(), "field", new Field(), "traced", new Overrun());
 
   private static final List<String> LAYOUT_OPTIONS =
       List.of("UseCompactObjectHeaders", "ObjectAlignmentInBytes");
@@ -51,6 +52,22 @@ public final class HotCode {
     @Override
     public Object get() {
       return Arrays.copyOfRange("INVOICE-BATCH-VERSION-2-OF-THE-SHOP".getBytes(UTF_8), 8, 24);
+    }
+  }
+
+  /** Throws in each call, and returns whether the exception has a stack trace. */
+  private static final class Overrun implements Supplier<Object> {
+    private final int[] row = new int[1];
+    private int index = 1;
+
+    @Override
+    public Object get() {
+      try {
+        index += row[index];
+        return false;
+      } catch (ArrayIndexOutOfBoundsException overrun) {
+        return overrun.getStackTrace().length > 0;
+      }
     }
   }
 
@@ -79,7 +96,8 @@ public final class HotCode {
     var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     LAYOUT_OPTIONS.forEach(name -> results.put(name, jvm.getVMOption(name).getValue()));
     results.replaceAll((_, result) -> describe(result));
-    return "report " + results;
+    Object traced = results.remove("traced");
+    return "traced %s%nreport %s".formatted(traced, results);
   }
 
   /** Tests if the JVM lists code of tier 4 that is in use, which is state 0, for each function. */

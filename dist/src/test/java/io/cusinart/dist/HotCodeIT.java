@@ -74,7 +74,9 @@ final class HotCodeIT {
 
   private void submit(String place, String options, String argument) throws IOException {
     String command = "submit %s HotCode.java %s".formatted(options, argument);
-    reports.put(place, reportOf(installation.cusinart(command)));
+    Started program = installation.cusinart(command);
+    reports.put(place, reportOf(program));
+    assertThat(program.awaitOutput("traced (\\w+)").group(1)).as(place).isEqualTo("true");
   }
 
   private void assertReportsEqualThatOfPlainJava() throws IOException {

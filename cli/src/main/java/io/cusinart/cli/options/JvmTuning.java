@@ -14,7 +14,10 @@ public final class JvmTuning {
   private static final List<String> COMMON =
       List.of(
           // The profiles in an AOT cache are those of a start, and would mislead the compiler.
-          "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-AOTReplayTraining",
+          // Optimized code would throw frequent exceptions without a message and a stack trace.
+          "-XX:-OmitStackTraceInFastThrow");
 
   private static final List<String> NODE =
       List.of(

@@ -1,5 +1,11 @@
 package io.cusinart.cli.up;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,6 +23,10 @@ final class CollectorPolicy {
   private static final double MIN_HEAP_BYTES = 1 << 30;
   private static final double UNCOMPRESSED_HEAP_BYTES = 32L << 30;
   private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC");
+  private static final Pattern OPTIONS_FILE =
+      Pattern.compile("(?:@|-XX:VMOptionsFile=|-XX:Flags=)(.*)");
+  private static final Pattern COLLECTOR_IN_FILE =
+      Pattern.compile("\\+Use\\w+GC|VMOptionsFile=|Flags=");
   private static final Pattern HEAP =
       Pattern.compile("(?:-Xmx|-XX:MaxHeapSize=)([0-9]+)([kKmMgGtT]?)");
 
@@ -32,12 +42,29 @@ final class CollectorPolicy {
   static List<String> arguments(
       List<String> jvmArgs, Map<String, String> environment, int processors) {
     List<String> options = JvmOptions.inEffect(jvmArgs, environment);
-    if (options.stream().anyMatch(COLLECTOR.asMatchPredicate())) {
+    if (options.stream().anyMatch(CollectorPolicy::mayChooseCollector)) {
       return List.of();
     }
     return processors < MIN_PROCESSORS || heapBytes(options) < MIN_HEAP_BYTES
         ? List.of("-XX:+UseSerialGC")
         : List.of();
+  }
+
+  /** Tests if an option chooses a collector, or names a file of options that may do so. */
+  private static boolean mayChooseCollector(String option) {
+    Matcher named = OPTIONS_FILE.matcher(option);
+    if (!named.matches()) {
+      return COLLECTOR.matcher(option).matches();
+    }
+    try {
+      // Reading would empty a pipe.
+      Path file = Path.of(named.group(1));
+      return !Files.isRegularFile(file)
+          || COLLECTOR_IN_FILE.matcher(Files.readString(file, ISO_8859_1)).find();
+    } catch (IOException | InvalidPathException _) {
+      // The JVM reports a file that it cannot read.
+      return true;
+    }
   }
 
   /**

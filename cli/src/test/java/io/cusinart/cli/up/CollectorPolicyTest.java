@@ -3,10 +3,13 @@ package io.cusinart.cli.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -49,5 +52,21 @@ final class CollectorPolicyTest {
   @CsvSource({"-Xss1m, false", "-Xmx31g, false", "-Xmx32768m, true", "-XX:+UseZGC, true"})
   void largeHeapsAndZgcNeedFullPointers(String option, boolean full) {
     assertThat(CollectorPolicy.needsFullPointers(List.of(option))).isEqualTo(full);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "@, -XX:+UseG1GC, false",
+    "@, -Dshop=a, true",
+    "@, -XX:VMOptionsFile=more, false",
+    "-XX:VMOptionsFile=, -XX:+UseZGC, false",
+    "-XX:Flags=, +UseG1GC, false"
+  })
+  void fileOfOptionsMayChooseTheCollector(
+      String prefix, String text, boolean serial, @TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("jvm.options"), text + "\r\n");
+
+    assertThat(CollectorPolicy.arguments(List.of(prefix + file), Map.of(), 1))
+        .isEqualTo(serial ? List.of(SERIAL) : List.of());
   }
 }
