@@ -56,19 +56,29 @@ final class JvmProbe {
    * @throws IllegalArgumentException with the JVM's message, if it does not start
    */
   static void check(NodeProcessCommands commands, int nodes, List<String> configArguments) {
+    check(commands, nodes, configArguments, TIMEOUT);
+  }
+
+  /** Checks the options, and accepts them if a JVM is still starting after this time. */
+  static void check(
+      NodeProcessCommands commands, int nodes, List<String> configArguments, Duration timeout) {
     JavaCommand command = commands.jvm(JvmProbe.class).withArgs(configArguments);
     try (ProcessGroup group = ProcessGroup.open()) {
       Stream.generate(() -> group.start(command))
           .limit(Math.clamp(nodes, 1, 2))
           .toList()
-          .forEach(JvmProbe::awaitReady);
+          .forEach(probe -> awaitReady(probe, timeout));
     }
   }
 
-  private static void awaitReady(JavaProcess probe) {
+  private static void awaitReady(JavaProcess probe, Duration timeout) {
     try {
-      var _ = probe.awaitLine(line -> line.endsWith(READY), "its start", TIMEOUT);
+      var _ = probe.awaitLine(line -> line.endsWith(READY), "its start", timeout);
     } catch (ProcessFailure failed) {
+      if (probe.alive()) {
+        // A JVM exits on a bad option. This one is slow, and `up` waits for slow nodes itself.
+        return;
+      }
       String output =
           probe.lines().stream()
               .filter(NOISE.asMatchPredicate().negate())

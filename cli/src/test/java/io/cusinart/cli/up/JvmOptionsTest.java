@@ -1,8 +1,10 @@
 package io.cusinart.cli.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,5 +50,16 @@ final class JvmOptionsTest {
         .isThrownBy(
             () -> JvmProbe.check(new NodeProcessCommands(List.of("-XX:+Nonsense")), 1, List.of()))
         .withMessageMatching(".*Unrecognized VM option 'Nonsense'.*--jvm-option.*");
+  }
+
+  @Test
+  void optionsOfAJvmThatIsStillStartingAreAccepted() {
+    // The JVM waits for a debugger, so it is never ready.
+    var commands =
+        new NodeProcessCommands(
+            List.of("-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,address=127.0.0.1:0"));
+
+    assertThatCode(() -> JvmProbe.check(commands, 1, List.of(), Duration.ofMillis(1)))
+        .doesNotThrowAnyException();
   }
 }
