@@ -50,6 +50,9 @@ final class HouseRulesTest {
           // On the thread of a body or a completion, until writes arrive or are given up.
           "AttemptWrites.awaitUnlessCancelled",
           "CompletionExecutor.afterWrites",
+          // On the two threads that read a client of a peer actor.
+          "SocketInput.handOver",
+          "SocketInput.read",
           // On the thread of a console client, which waits for the answers of all nodes.
           "PeerSettingsQuery.ask",
           // The console's own thread, after it failed to accept a client.

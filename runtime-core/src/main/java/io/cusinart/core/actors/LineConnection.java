@@ -21,6 +21,9 @@ public interface LineConnection {
    */
   void send(String line);
 
-  /** Ends the input, and disconnects the client after the queued lines. Never blocks. */
+  /**
+   * Ends the input, and disconnects the client after the queued lines, or after 30 s. Further input
+   * is discarded. Never blocks.
+   */
   void close();
 }

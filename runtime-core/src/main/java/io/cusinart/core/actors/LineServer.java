@@ -7,6 +7,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,7 @@ final class LineServer {
   private final Scheduler scheduler;
   private final Consumer<LineConnection> session;
   private final Set<LineConnection> clients = ConcurrentHashMap.newKeySet();
+  private final Semaphore lingering = new Semaphore(MAX_CLIENTS);
 
   LineServer(
       String name, ServerSocket socket, Scheduler scheduler, Consumer<LineConnection> session) {
@@ -43,7 +45,7 @@ final class LineServer {
   private void acceptAll() {
     try {
       while (!socket.isClosed()) {
-        var client = new LineSocket(socket.accept(), scheduler);
+        var client = new LineSocket(socket.accept(), scheduler, lingering);
         if (clients.size() < MAX_CLIENTS) {
           clients.add(client);
           scheduler.execute(() -> serve(client));

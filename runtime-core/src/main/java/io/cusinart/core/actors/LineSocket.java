@@ -3,7 +3,6 @@ package io.cusinart.core.actors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.Stages;
-import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -19,6 +18,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,8 @@ final class LineSocket implements LineConnection {
 
   private final Socket socket;
   private final Scheduler scheduler;
+  private final Semaphore lingering;
+  private final SocketInput input;
   private final InputStream in;
   private final OutputStream out;
   private volatile boolean closed;
@@ -49,13 +52,21 @@ final class LineSocket implements LineConnection {
   private CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
   private long backlog;
 
-  LineSocket(Socket socket, Scheduler scheduler) throws IOException {
+  /**
+   * Starts to read a socket.
+   *
+   * @param lingering limits the closed connections that wait for their clients to disconnect
+   */
+  LineSocket(Socket socket, Scheduler scheduler, Semaphore lingering) throws IOException {
     this.socket = socket;
     this.scheduler = scheduler;
-    this.in = new BufferedInputStream(socket.getInputStream());
+    this.lingering = lingering;
+    this.input = new SocketInput(socket.getInputStream());
+    this.in = new BufferedInputStream(input);
     this.out = new BufferedOutputStream(socket.getOutputStream());
     socket.setTcpNoDelay(true);
     socket.setKeepAlive(true);
+    scheduler.execute(input::transfer);
   }
 
   @Override
@@ -67,7 +78,8 @@ final class LineSocket implements LineConnection {
         if (line == null || closed) {
           return null;
         }
-        if (line.length <= MAX_LINE_BYTES) {
+        boolean endsWithReturn = line.length > 0 && line[line.length - 1] == '\r';
+        if (line.length - (endsWithReturn ? 1 : 0) <= MAX_LINE_BYTES) {
           return decode(line);
         }
         send("ERROR a line of more than %s bytes was ignored; split it".formatted(MAX_LINE_BYTES));
@@ -83,12 +95,12 @@ final class LineSocket implements LineConnection {
     return backlog > PAUSING_BACKLOG ? written : CompletableFuture.completedFuture(true);
   }
 
-  /** Reads a line, and keeps at most one byte more than the limit. */
+  /** Reads a line, and keeps at most a carriage return and one byte more than the limit. */
   private byte @Nullable [] readBytes() throws IOException {
     var line = new ByteArrayOutputStream();
     int next = in.read();
     for (; next >= 0 && next != '\n'; next = in.read()) {
-      if (line.size() <= MAX_LINE_BYTES) {
+      if (line.size() <= MAX_LINE_BYTES + 1) {
         line.write(next);
       }
     }
@@ -157,17 +169,31 @@ final class LineSocket implements LineConnection {
       return;
     }
     closed = true;
+    input.close();
+    // The deadline is not a timer of the node, because it must also pass after the node is closed.
+    var _ =
+        written
+            .thenCompose(_ -> linger())
+            .completeOnTimeout(false, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .thenRun(this::disconnect);
+  }
+
+  /** Ends the output. The stage completes when the client has disconnected too. */
+  private CompletionStage<Boolean> linger() {
+    if (!lingering.tryAcquire()) {
+      return CompletableFuture.completedStage(false);
+    }
     try {
-      socket.shutdownInput();
+      socket.shutdownOutput();
     } catch (IOException _) {
       // The connection is already broken, which also ends the input.
     }
-    Registration deadline = scheduler.after(CLOSE_TIMEOUT, this::disconnect);
-    var _ = written.thenRun(this::disconnect).thenRun(deadline::close);
+    return input.whenEnded().whenComplete((_, _) -> lingering.release());
   }
 
   private void disconnect() {
     closed = true;
+    input.close();
     try {
       socket.close();
     } catch (IOException failed) {
