@@ -44,6 +44,13 @@ final class RenderedManifestsTest {
             "serviceName: " + nameOf(resource(rendered, "Service")) + "\n",
             "-Djava.security.properties=/etc/cusinart/config/java.security")
         .doesNotContain("replicas:");
+    // A ResourceQuota refuses a pod unless each of its containers has requests and limits.
+    assertThat(Stream.of(nodes.split(" image: ", -1)).skip(1))
+        .hasSize(2)
+        .allSatisfy(container ->
+            assertThat(container)
+                .containsPattern(
+                    "limits:\\s+cpu: \\S+\\s+memory: \\S+\\s+requests:\\s+cpu: \\S+\\s+memory: "));
   }
 
   private static String resource(String rendered, String kind) {
