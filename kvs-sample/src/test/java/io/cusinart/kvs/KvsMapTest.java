@@ -13,6 +13,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.kvs.store.InProcessShards;
 import io.cusinart.kvs.store.StoreBatch;
 import io.cusinart.kvs.store.TestScheduler;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,12 +21,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import junit.framework.TestResult;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class KvsMapTest {
 
@@ -120,19 +125,33 @@ final class KvsMapTest {
     assertThat(map.keySet()).containsExactly("a");
   }
 
-  @Test
-  void lastEntryOfAnOrderedMapIsSentOnlyAfterAllOthersAreAcknowledged() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lastEntryOfAnOrderedMapIsSentOnlyAfterAllOthersAreAcknowledged(boolean wrapped)
+      throws InterruptedException {
     var catalog = new LinkedHashMap<>(entries(30));
-    catalog.put("ready", "yes");
+    catalog.put("ready", "too early");
+    // The shards answer nothing until their clock tells the time.
+    var time = new CompletableFuture<Long>();
+    try (var slow = new InProcessShards(3, time::join)) {
+      KvsMap store =
+          new KvsClient(
+                  TestScheduler.clientOf(slow, new StoreBatch.Limits(100, 1 << 24))
+                      .withBlockingCallbacks(),
+                  1_024)
+              .asMap();
+      Thread writer =
+          Thread.ofPlatform()
+              .start(() -> store.putAll(wrapped ? Collections.unmodifiableMap(catalog) : catalog));
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> writer.getState() == Thread.State.WAITING);
 
-    for (Map<String, String> ordered : List.of(catalog, Collections.unmodifiableMap(catalog))) {
-      shards.setFault(InProcessShards.Fault.REPLIES_LOST);
-      assertThatThrownBy(() -> map.putAll(ordered)).isInstanceOf(RuntimeFailure.class);
-      shards.setFault(InProcessShards.Fault.NONE);
-      assertThat(map.get("ready")).isNull();
+      catalog.put("ready", "yes");
+      time.complete(1L);
+      writer.join();
+
+      assertThat(new HashMap<>(store)).isEqualTo(catalog);
     }
-
-    map.putAll(catalog);
-    assertThat(new HashMap<>(map)).isEqualTo(catalog);
   }
 }
