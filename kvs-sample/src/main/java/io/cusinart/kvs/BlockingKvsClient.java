@@ -21,10 +21,9 @@ import java.util.stream.Stream;
 /**
  * The calls of a {@link KvsClient} as methods that wait and throw its failures. Thread-safe.
  *
- * <p>A cancelled task can clean up: its next ten calls work, and so do all that it makes within a
- * second of the first. If it goes on, or if the store does not reply soon, that one call throws
- * {@link CancellationException}, but is still carried out. Later calls work again, and so do the
- * calls of other interrupted threads.
+ * <p>A cancelled task can clean up, because its next few calls work. If it goes on, or if the store
+ * does not reply soon, one call throws {@link CancellationException}, but is still carried out.
+ * Later calls work again, and so do the calls of other interrupted threads.
  */
 public final class BlockingKvsClient {
   /** How much longer a call waits for its reply when its task is cancelled. */
@@ -45,11 +44,11 @@ public final class BlockingKvsClient {
   static <T> T await(CompletionStage<T> stage) {
     CompletableFuture<T> reply = stage.toCompletableFuture();
     CallingBody task = BodyThreads.caller();
-    Duration timeout =
-        Thread.currentThread().isInterrupted() ? CLEANUP_CALL_TIMEOUT : INTERRUPTED_CALL_TIMEOUT;
+    boolean underWay = !Thread.currentThread().isInterrupted();
+    Duration timeout = underWay ? INTERRUPTED_CALL_TIMEOUT : CLEANUP_CALL_TIMEOUT;
     if (task != null
         && isInterruptedWhileWaiting(reply)
-        && task.takeCancellation(isStalled(reply, timeout))) {
+        && task.takeCancellation(underWay, isStalled(reply, timeout))) {
       throw new CancellationException(
           "the task was cancelled while it waited for the key-value store");
     }

@@ -367,12 +367,15 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
 
   @Override
   public boolean cancelled() {
+    if (cancelled && runsOnCurrentThread()) {
+      cleanup.onNoticed();
+    }
     return cancelled;
   }
 
   @Override
-  public synchronized boolean takeCancellation(boolean stalled) {
-    return cancelled && cleanup.endsCall(stalled, System.nanoTime());
+  public boolean takeCancellation(boolean underWay, boolean stalled) {
+    return cancelled && cleanup.endsCall(underWay, stalled, System.nanoTime());
   }
 
   @Override
