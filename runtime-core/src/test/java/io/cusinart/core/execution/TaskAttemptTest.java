@@ -103,7 +103,7 @@ final class TaskAttemptTest {
     var threw = replyTo(new Orders.Throwing(50_000, 10), Threw.class);
 
     assertThat(threw.message()).hasSize(2_000);
-    assertThat(threw.stack()).hasSize(16_000);
+    assertThat(threw.stack()).hasSizeBetween(8_000, 16_000).contains("characters omitted]");
   }
 
   record ThrowingText(String text, boolean invalid)
