@@ -25,10 +25,6 @@ final class TextRulesTest {
   private static final String EXEMPTED =
       "runtime-core/src/main/java/io/cusinart/core/settings/TomlParser.java: compares the message";
 
-  /** The reason of a refused stream is text in the protocol, which no node translates. */
-  private static final String EXEMPTED_REFUSAL =
-      "runtime-core/src/main/java/io/cusinart/core/internal/plugins/ServiceLookup.java: compares";
-
   /** Files with known violations. The list only gets shorter. */
   private static final Path OPEN = Path.of("src", "test", "resources", "text-rules-open.txt");
 
@@ -52,7 +48,6 @@ final class TextRulesTest {
           .forEach(each -> violations.add(Golden.root().relativize(module) + "/" + each));
     }
     List<String> open = Files.readAllLines(OPEN);
-    violations.removeIf(each -> each.startsWith(EXEMPTED_REFUSAL));
     violations.removeIf(each -> each.startsWith(EXEMPTED) || open.contains(each.split(":", 2)[0]));
 
     assertThat(modules()).hasSizeGreaterThanOrEqualTo(8);

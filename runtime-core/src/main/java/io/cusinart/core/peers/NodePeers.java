@@ -58,9 +58,7 @@ public final class NodePeers implements Peers {
     }
     ProtocolClient<?, ?> protocol = protocols.get(opening.protocol());
     if (protocol == null) {
-      // Clients recognize a missing service by this text; see ServiceLookup.
-      throw new StreamRejectedException(
-          "the protocol [%s] is not in use on this node".formatted(opening.protocol()));
+      throw StreamRejectedException.missingProtocol(opening.protocol());
     }
     return protocol.accept(stream, opening);
   }

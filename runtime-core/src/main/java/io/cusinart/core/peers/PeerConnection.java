@@ -142,7 +142,7 @@ final class PeerConnection {
   private RuntimeFailure toFailure(Throwable cause) {
     return switch (cause) {
       case RuntimeFailure known -> known;
-      case NegotiationFailure unsent -> notCalled(String.valueOf(unsent.getMessage()));
+      case NegotiationFailure unsent -> notOpened(unsent);
       case ReplyLostException _, TimeoutException _, ProtocolFailure _ ->
           new RuntimeFailure.Indeterminate(
               "node %s may have carried out the call, but its reply did not arrive: %s"
@@ -155,6 +155,17 @@ final class PeerConnection {
   private RuntimeFailure notCalled(String why) {
     return new RuntimeFailure.Unavailable(
         "node %s was not called: %s".formatted(peer, why), RETRY_AFTER);
+  }
+
+  /**
+   * Keeps the peer's answer that it lacks the protocol, by which clients find a missing service.
+   */
+  private RuntimeFailure notOpened(Throwable cause) {
+    RuntimeFailure failure = notCalled(String.valueOf(cause.getMessage()));
+    if (cause instanceof NegotiationFailure refused && refused.isProtocolMissing()) {
+      failure.initCause(refused);
+    }
+    return failure;
   }
 
   private CompletionStage<Object> callWhenOpen(Object request, int bytes, Duration timeout) {
@@ -294,10 +305,12 @@ final class PeerConnection {
         startPause();
       }
     }
-    failWaiting(
-        failed == null
-            ? "its connection closed at once"
-            : String.valueOf(NegotiationFailure.causeOf(failed).getMessage()));
+    if (failed == null) {
+      failWaiting("its connection closed at once");
+    } else {
+      Throwable cause = NegotiationFailure.causeOf(failed);
+      waiting.takeAll().forEach(each -> each.reply.completeExceptionally(notOpened(cause)));
+    }
   }
 
   /** Schedules the next attempt, with exponential back-off. Called with the monitor held. */

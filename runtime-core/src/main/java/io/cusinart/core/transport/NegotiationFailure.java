@@ -24,11 +24,22 @@ public final class NegotiationFailure extends RuntimeException {
   }
 
   private final Kind kind;
+  private final boolean protocolMissing;
 
   /** Creates a failure with a message in one line that names the peer. */
   NegotiationFailure(Kind kind, String message) {
+    this(kind, message, false);
+  }
+
+  NegotiationFailure(Kind kind, String message, boolean protocolMissing) {
     super(message, null, false, false);
     this.kind = kind;
+    this.protocolMissing = protocolMissing;
+  }
+
+  /** Tests if the peer has answered that it does not use the requested protocol. */
+  public boolean isProtocolMissing() {
+    return protocolMissing;
   }
 
   /** Returns the reason why no stream could be opened. */

@@ -147,7 +147,8 @@ final class StreamLifecycle {
         .accept(
             new NegotiationFailure(
                 NegotiationFailure.Kind.STREAM_REFUSED,
-                "%s refuses: %s".formatted(connection.peer(), why)));
+                "%s refuses: %s".formatted(connection.peer(), why),
+                why.endsWith(StreamRejectedException.MISSING_PROTOCOL)));
   }
 
   /** Handles the end of the stream by the peer, or its confirmation. */

@@ -5,6 +5,16 @@ public final class StreamRejectedException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
+  /**
+   * The end of the reason with which the nodes of all releases refuse a protocol that they lack.
+   */
+  static final String MISSING_PROTOCOL = "] is not in use on this node";
+
+  /** Returns the exception for a protocol that this node does not use. */
+  public static StreamRejectedException missingProtocol(String protocol) {
+    return new StreamRejectedException("the protocol [" + protocol + MISSING_PROTOCOL);
+  }
+
   /** Creates an exception with the reason, one line for the peer. */
   public StreamRejectedException(String why) {
     super(why, null, false, false);

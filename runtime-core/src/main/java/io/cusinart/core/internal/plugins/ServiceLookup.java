@@ -1,9 +1,11 @@
 package io.cusinart.core.internal.plugins;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.exceptions.ExceptionCodec;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.core.transport.NegotiationFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * service from one whose workers do not answer. Thread-safe.
  */
 public final class ServiceLookup {
-
-  /** A part of the text with which the nodes of all releases refuse a protocol that they lack. */
-  private static final String REFUSAL = "] is not in use on ";
 
   private final Map<PeerId, Throwable> failuresByWorker = new ConcurrentHashMap<>();
 
@@ -34,8 +33,8 @@ public final class ServiceLookup {
   }
 
   /**
-   * Returns the failure of a lookup that has found nothing. It quotes a refusal only if all workers
-   * that were called have refused.
+   * Returns the failure of a lookup that has found nothing. Its cause is a refusal only if all
+   * workers that were called have refused.
    *
    * @param service a noun with its article, such as "a commit log"
    * @param advice how to start the service
@@ -45,22 +44,22 @@ public final class ServiceLookup {
     List<Throwable> failures =
         view.others().stream().map(failuresByWorker::get).filter(Objects::nonNull).toList();
     Optional<Throwable> silence = failures.stream().filter(each -> !isRefusal(each)).findFirst();
-    String reason =
-        silence
-            .or(() -> failures.stream().findFirst())
-            .map(Throwable::getMessage)
-            .orElse("no worker is known");
+    Optional<Throwable> cause = silence.or(() -> failures.stream().findFirst());
+    String reason = cause.map(Throwable::getMessage).orElse("no worker is known");
     String message =
         silence.isPresent()
             ? "no worker with %s has answered (%s); try again, and if no node has one, %s"
                 .formatted(service, reason, advice)
             : "no node of the cluster has %s (%s); %s".formatted(service, reason, advice);
-    return new RuntimeFailure.Unavailable(message, retryAfter);
+    var failure = new RuntimeFailure.Unavailable(message, retryAfter);
+    cause.ifPresent(failure::initCause);
+    return failure;
   }
 
   /** Tests if a failure stands for the answer of a worker that it lacks a protocol. */
   static boolean isRefusal(Throwable failure) {
-    return failure instanceof RuntimeFailure.Unavailable
-        && String.valueOf(failure.getMessage()).contains(REFUSAL);
+    return ExceptionCodec.chainOf(failure).stream()
+        .anyMatch(
+            each -> each instanceof NegotiationFailure refused && refused.isProtocolMissing());
   }
 }
