@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.Options;
 
-/** How the processor of a group runs the tasks of its records. */
+/** The settings with which a group's processor runs its tasks. Immutable. */
 record TaskSettings(Options options, boolean keyOrder, int maxRepeats) {
 
   static final TaskSettings DEFAULT =

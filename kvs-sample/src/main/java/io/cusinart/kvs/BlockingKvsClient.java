@@ -26,11 +26,12 @@ import java.util.stream.Stream;
  * Later calls work again, and so do the calls of other interrupted threads.
  */
 public final class BlockingKvsClient {
-  /** How much longer a call waits for its reply when its task is cancelled. */
+  /** The remaining time for the reply to a call during which its task was cancelled. */
   private static final Duration INTERRUPTED_CALL_TIMEOUT = Duration.ofSeconds(1);
 
   /**
-   * How long a later call waits, which probably cleans up. It outlasts the election of a leader.
+   * The time for the reply to a call that a task makes after its cancellation. It is long enough
+   * for the store to elect a leader.
    */
   private static final Duration CLEANUP_CALL_TIMEOUT = Duration.ofSeconds(5);
 
