@@ -242,6 +242,14 @@ public final class Dataset<T> implements AutoCloseable {
   }
 
   /**
+   * Returns this dataset with {@linkplain io.cusinart.api.DistributedComputation#isolated isolated}
+   * tasks in all stages that are run to compute it or a dataset derived from it.
+   */
+  public Dataset<T> isolated() {
+    return new Dataset<>(context.asIsolated(), plan);
+  }
+
+  /**
    * Returns the partitions of this dataset and then those of the other, with duplicates. Like a
    * join, the result has the options of this dataset, or else those of the other.
    */

@@ -3,6 +3,7 @@ package io.cusinart.dataflow;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.Delivery;
+import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
 import io.cusinart.api.Target;
@@ -19,7 +20,8 @@ record DatasetContext(
     ExecutionEngine engine,
     WorkerProbe probe,
     OptionalInt shufflePartitions,
-    Optional<JobOptions> options) {
+    Optional<JobOptions> options,
+    boolean isolated) {
 
   static DatasetContext of(ExecutionEngine engine) {
     return probing(engine, new CapacityProbe(requireNonNull(engine, "engine")));
@@ -30,11 +32,12 @@ record DatasetContext(
   }
 
   private static DatasetContext probing(ExecutionEngine engine, WorkerProbe probe) {
-    return new DatasetContext(engine, probe, OptionalInt.empty(), Optional.empty());
+    return new DatasetContext(engine, probe, OptionalInt.empty(), Optional.empty(), false);
   }
 
   DatasetContext withShufflePartitions(int count) {
-    return new DatasetContext(engine, probe, OptionalInt.of(Shuffle.checkCount(count)), options);
+    return new DatasetContext(
+        engine, probe, OptionalInt.of(Shuffle.checkCount(count)), options, isolated);
   }
 
   DatasetContext withOptions(JobOptions jobOptions) {
@@ -43,7 +46,16 @@ record DatasetContext(
       throw new IllegalArgumentException(
           "the tasks of a dataset cannot be delivered effectively once; remove the keys from the options");
     }
-    return new DatasetContext(engine, probe, shufflePartitions, Optional.of(jobOptions));
+    return new DatasetContext(engine, probe, shufflePartitions, Optional.of(jobOptions), isolated);
+  }
+
+  DatasetContext asIsolated() {
+    return new DatasetContext(engine, probe, shufflePartitions, options, true);
+  }
+
+  /** Returns a stage as it is submitted. */
+  <R> DistributedComputation<Partition, R> computationOf(Stage<R> stage) {
+    return isolated ? DistributedComputation.isolated(stage) : stage;
   }
 
   /** Returns this context, with the options of the other where it has none. */
@@ -52,7 +64,8 @@ record DatasetContext(
         engine,
         probe,
         shufflePartitions.isPresent() ? shufflePartitions : other.shufflePartitions,
-        options.or(other::options));
+        options.or(other::options),
+        isolated || other.isolated);
   }
 
   JobOptions jobOptions() {

@@ -1,6 +1,5 @@
 package io.cusinart.dataflow;
 
-import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
 import io.cusinart.api.Parts;
 import io.cusinart.dataflow.Dataset.PartitionFunction;
@@ -34,7 +33,7 @@ final class Evaluation implements AutoCloseable {
     }
   }
 
-  private final ExecutionEngine engine;
+  private final DatasetContext context;
   private final JobOptions options;
   private final Map<Shuffle, Output> outputs = new LinkedHashMap<>();
   private final ClusterCapacity capacity;
@@ -44,7 +43,7 @@ final class Evaluation implements AutoCloseable {
 
   /** Asks for the capacity of the cluster only if the plan depends on it. Blocks. */
   private Evaluation(DatasetContext context, Plan plan, Visibility visibility) {
-    this.engine = context.engine();
+    this.context = context;
     this.options = context.jobOptions();
     this.capacity =
         plan.input().shuffles().isEmpty() && !plan.needsCurrentWorkers()
@@ -57,7 +56,7 @@ final class Evaluation implements AutoCloseable {
   /** Asks only once, so that all stages agree. Blocks. */
   private boolean hasCurrentWorker() {
     if (hasCurrentWorker == null) {
-      hasCurrentWorker = CapacityProbe.hasCurrentWorker(engine, options.tasks().target());
+      hasCurrentWorker = CapacityProbe.hasCurrentWorker(context.engine(), options.tasks().target());
     }
     return hasCurrentWorker;
   }
@@ -82,7 +81,9 @@ final class Evaluation implements AutoCloseable {
       Plan chosen = Planner.chooseSources(plan, visibility);
       Stage<R> stage = evaluation.fit(chosen, evaluation.capacity).toStage(f, site);
       JobOptions job = evaluation.jobOf(stage, evaluation.planner.layoutOf(plan, visibility));
-      return context.engine().mapAll(stage, evaluation.partitionsOf(chosen, visibility), job);
+      return context
+          .engine()
+          .mapAll(context.computationOf(stage), evaluation.partitionsOf(chosen, visibility), job);
     }
   }
 
@@ -126,7 +127,9 @@ final class Evaluation implements AutoCloseable {
     Stage<Parts<Object>> stage =
         fit(plan, blocks ? capacity.forBlockingTasks() : capacity).toStage(sink, site);
     List<Partition> tasks = packed ? Pack.group(partitions, layout) : partitions;
-    var stored = new StoredPartitions(engine.mapShared(stage, tasks, jobOf(stage, layout)));
+    var stored =
+        new StoredPartitions(
+            context.engine().mapShared(context.computationOf(stage), tasks, jobOf(stage, layout)));
     for (Shuffle read : plan.input().shuffles()) {
       if (--outputOf(read).readers == 0) {
         outputOf(read).close();

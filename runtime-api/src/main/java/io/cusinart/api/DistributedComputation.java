@@ -1,6 +1,7 @@
 package io.cusinart.api;
 
 import io.cusinart.api.internal.CostedComputation;
+import io.cusinart.api.internal.IsolatedComputation;
 import java.io.Serializable;
 import java.util.Objects;
 
@@ -65,5 +66,22 @@ public interface DistributedComputation<I, O> extends Serializable {
   static <I, O> DistributedComputation<I, O> withCost(
       ComputationCost cost, DistributedComputation<I, O> computation) {
     return new CostedComputation<>(Objects.requireNonNull(cost, "cost"), computation);
+  }
+
+  /**
+   * Returns a computation whose tasks run in child JVMs of the workers. An input that crashes in
+   * native code, halts the JVM or fills the heap then fails alone, and a task that ignores its
+   * cancellation is killed. The {@linkplain ComputationCost#withMemoryBytes declared memory} sets
+   * the heap of the child. Nested tasks are isolated only if their own computations are.
+   *
+   * {@snippet :
+   * List<String> texts = engine.mapAll(isolated((scan, task) -> recognize(scan)), scans);
+   * }
+   *
+   * <p>Only workers that the {@code cusinart} command has started have child JVMs. Any other runs
+   * the tasks itself, and the program logs a warning.
+   */
+  static <I, O> DistributedComputation<I, O> isolated(DistributedComputation<I, O> computation) {
+    return new IsolatedComputation<>(Objects.requireNonNull(computation, "computation"));
   }
 }

@@ -28,6 +28,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("internal.blocks"),
           Set.of("shared", "jobs", "internal.plugins", "internal.results"),
           Set.of("submission", "execution"),
+          Set.of("internal.isolation"),
           Set.of("protocol", "task", "scheduling"),
           Set.of("internal.faults", "internal.resumption"),
           Set.of("balancing", "internal.leases", "internal.placement"),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.isolation.ChildReport;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
@@ -39,13 +40,17 @@ public final class StatusCommand implements Callable<Integer> {
       MemoryList memory = MemoryList.collect(client);
       SharedResultList results = SharedResultList.collect(client);
       FailureList failures = FailureList.collect(client);
+      List<ChildReport> children =
+          WorkerQueries.listOrEmpty(client, ChildReport.SERVICE, ChildReport[].class);
       if (json) {
         out.println(
-            StatusJson.of(status, shardsOf(client, status).all(), memory, results, failures));
+            StatusJson.of(
+                status, shardsOf(client, status).all(), memory, results, failures, children));
       } else {
         print(status, failures, out);
         memory.summary().forEach(out::println);
         results.summary().forEach(out::println);
+        children.forEach(each -> each.describe().ifPresent(out::println));
         shardsOf(client, status).summary().forEach(out::println);
       }
     }

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
+import io.cusinart.cli.isolation.ChildReport;
 import io.cusinart.core.events.Event;
 import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.operator.OperatorReply.Explained;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -85,13 +87,15 @@ final class StatusJson {
       Collection<ShardStatus> shards,
       MemoryList memory,
       SharedResultList results,
-      FailureList failures)
+      FailureList failures,
+      List<ChildReport> children)
       throws JsonProcessingException {
     ObjectNode fields = JSON.valueToTree(status);
     fields.set("shards", JSON.valueToTree(shards));
     fields.set("memory", JSON.valueToTree(memory.reports()));
     fields.set("sharedResults", JSON.valueToTree(results.workers()));
     fields.set("failures", JSON.valueToTree(failures.workers()));
+    fields.set("childJvms", JSON.valueToTree(children));
     return JSON.writeValueAsString(fields);
   }
 }

@@ -29,10 +29,6 @@ import java.util.stream.Stream;
  */
 record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
 
-  /** These variables hold the worker's own heap, agents and ports. */
-  private static final List<String> JVM_VARIABLES =
-      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
-
   /**
    * Returns the command, after writing the values of {@code -D} to a file, because every user of
    * the machine can read a command line.
@@ -57,7 +53,7 @@ record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
     var own = new TreeMap<>(launch.properties());
     own.keySet().removeAll(fixed.keySet());
     var arguments = new ArrayList<>(List.of("submit", "--local"));
-    certificate().ifPresent(directory -> arguments.add("--tls=" + directory));
+    CommandJvm.certificateOf(worker).ifPresent(directory -> arguments.add("--tls=" + directory));
     own.keySet().forEach(name -> arguments.add("-D" + name));
     launch.variables().keySet().forEach(name -> arguments.add("--env=" + name));
     jars.stream().skip(1).forEach(jar -> arguments.add("--lib=" + jar));
@@ -82,7 +78,7 @@ record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
             .commandLine();
     words.forEach(word -> requireEncodable(word, "an argument"));
     var command = new ProcessBuilder(words);
-    command.environment().keySet().removeAll(JVM_VARIABLES);
+    command.environment().keySet().removeAll(CommandJvm.OPTION_VARIABLES);
     launch
         .variables()
         .forEach((name, value) -> {
@@ -138,13 +134,6 @@ record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
         Integer.toString(port == 0 ? 0 : port + 1),
         "cusinart.tls.enabled",
         Boolean.toString(worker.kernel().tls().enabled()));
-  }
-
-  private Optional<Path> certificate() {
-    Path directory = Path.of(worker.kernel().tls().directory()).toAbsolutePath();
-    Path own = directory.resolve(worker.name().value());
-    return Optional.of(Files.isDirectory(own) ? own : directory)
-        .filter(_ -> worker.kernel().tls().enabled());
   }
 
   private static List<String> definitions(Map<String, String> properties) {

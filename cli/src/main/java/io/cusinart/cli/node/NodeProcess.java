@@ -5,6 +5,7 @@ import com.sun.management.OperatingSystemMXBean;
 import com.typesafe.config.Config;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.cli.driver.DriverPlugin;
+import io.cusinart.cli.isolation.ChildJvmPlugin;
 import io.cusinart.cli.logging.LoggingModule;
 import io.cusinart.cli.logging.NodeLogService;
 import io.cusinart.cli.options.DriverMemory;
@@ -96,7 +97,11 @@ final class NodeProcess {
     PluginOptions basic = enabled.withPlugin(new ProcessSetup(own, guard));
     Config config = enabled.config().orElseGet(() -> ReferenceConf.load("cusinart"));
     PluginOptions plugins =
-        settings.worker() ? basic.withPlugin(new DriverPlugin(settings, config)) : basic;
+        settings.worker()
+            ? basic
+                .withPlugin(new DriverPlugin(settings, config))
+                .withPlugin(new ChildJvmPlugin(settings, config))
+            : basic;
     Cusinart node =
         Cusinart.start(
             settings.withKernel(kernel.withCluster(cluster)),

@@ -35,6 +35,11 @@ final class EnvironmentOptions {
       description = "A system property for the program and its tasks; may be repeated.")
   private List<String> properties = new ArrayList<>();
 
+  /** Adds an assignment, as {@code -D} does. */
+  void addProperty(String assignment) {
+    properties.add(assignment);
+  }
+
   /**
    * Sets the properties, and checks that the variables are set.
    *

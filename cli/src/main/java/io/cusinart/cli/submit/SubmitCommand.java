@@ -86,6 +86,12 @@ public final class SubmitCommand implements Callable<Integer> {
   private boolean noTaskOutput;
 
   @Option(
+      names = "--isolate",
+      description =
+          "Runs all tasks in child JVMs of the workers, so that a crash or a full heap fails only its input.")
+  private boolean isolate;
+
+  @Option(
       names = "--file",
       paramLabel = "PATH",
       description =
@@ -125,6 +131,10 @@ public final class SubmitCommand implements Callable<Integer> {
     files.forEach(SubmitCommand::requireExists);
     LocalProgram.checkFile(file);
     PrintWriter err = spec.commandLine().getErr();
+    if (isolate) {
+      // As a property, it also reaches a main that runs on a worker.
+      environment.addProperty(CodeSettings.ISOLATE_ALL + "=on");
+    }
     environment.apply(err);
     configureConnection();
     try {

@@ -30,7 +30,8 @@ final class StatusJsonTest {
                 List.of(),
                 new MemoryList(List.of()),
                 new SharedResultList(List.of()),
-                FailureList.UNKNOWN)
+                FailureList.UNKNOWN,
+                List.of())
             .replaceAll("\\s", "");
 
     assertThat(json)
@@ -49,7 +50,8 @@ final class StatusJsonTest {
                     List.of(),
                     new MemoryList(List.of()),
                     new SharedResultList(List.of()),
-                    FailureList.UNKNOWN)
+                    FailureList.UNKNOWN,
+                    List.of())
                 .replaceAll("\\s", ""))
         .contains("\"reasons\":[{\"check\":\"disk\",\"blocking\":true,\"text\":\"full\"}]");
     assertThat(StatusJson.of("b", new Event(7, 1_000, "up", "a", "a is up")))

@@ -23,12 +23,14 @@ public record CostedComputation<I, O>(
     requireNonNull(body, "computation");
   }
 
-  /** Returns the body of a computation of this class, and any other computation itself. */
+  /** Returns a computation without the wrappers of this class and {@link IsolatedComputation}. */
   public static <I, O> DistributedComputation<I, O> unwrap(
       DistributedComputation<I, O> computation) {
-    return computation instanceof CostedComputation<I, O> costed
-        ? unwrap(costed.body())
-        : computation;
+    return switch (computation) {
+      case CostedComputation<I, O> costed -> unwrap(costed.body());
+      case IsolatedComputation<I, O> isolated -> unwrap(isolated.body());
+      case null, default -> computation;
+    };
   }
 
   @Override

@@ -194,7 +194,7 @@ final class ClusterExecutorService extends AbstractExecutorService implements Fu
             () ->
                 encoder
                     .encode(future.call(), CallableComputation.NO_INPUT, options)
-                    .withOrigin(encoder.captureOrigin()));
+                    .withOrigin(encoder.captureOrigin(future.call())));
     var outcome = new CompletableFuture<Outcome<Optional<Object>>>();
     var sent =
         new JobTask<Optional<Object>>(

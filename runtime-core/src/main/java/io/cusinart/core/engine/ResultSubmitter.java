@@ -64,7 +64,7 @@ final class ResultSubmitter {
       DistributedComputation<I, O> computation, I input, Options options) {
     requireSupported(options);
     EncodedTask task = engine.encoder.encode(SharingComputation.of(computation), input, options);
-    Origin origin = captureOrigin();
+    Origin origin = captureOrigin(computation);
     return submit(
         task.withOrigin(origin),
         LocatedInputs.holdersOf(input),
@@ -77,7 +77,7 @@ final class ResultSubmitter {
     requireSupported(options.tasks());
     SharingComputation<I> sharing = SharingComputation.of(computation);
     Payload encoded = engine.encoder.encodeComputation(sharing);
-    Origin origin = captureOrigin();
+    Origin origin = captureOrigin(computation);
     var group = new TaskGroup(TaskGroup.Kind.MAP);
     var job = new SharedJob(engine.services().reporter(), computation, inputs.size(), options);
     var results = new ArrayList<SharedResult<O>>(inputs.size());
@@ -100,8 +100,8 @@ final class ResultSubmitter {
   }
 
   /** Asks for times in UTC only if every worker that may compute the result again can do so. */
-  private @Nullable Origin captureOrigin() {
-    Origin origin = engine.encoder.captureOrigin();
+  private @Nullable Origin captureOrigin(DistributedComputation<?, ?> computation) {
+    Origin origin = engine.encoder.captureOrigin(computation);
     if (!engine.services().allWorkersHave().test(MemberRoles.UTC_RESULTS)) {
       return origin;
     }

@@ -2,6 +2,7 @@ package io.cusinart.core.engine;
 
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskScope;
+import io.cusinart.core.internal.context.IsolationHeaders;
 import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.TaskCodecs;
@@ -21,6 +22,7 @@ public final class Submitters {
   private final TaskCodecs own;
   private final Propagators propagators;
   private final List<String> exceptions;
+  private volatile Map<String, String> programHeaders = Map.of();
   private volatile Program program;
   private volatile long extendedBuild;
 
@@ -41,6 +43,11 @@ public final class Submitters {
   public void setProgram(UserObjectCodec codec, Origin origin) {
     program = new Program(new TaskCodecs(codec), origin.withExceptions(exceptions));
     extendedBuild = 0;
+  }
+
+  /** Has all further tasks of the program run in child JVMs. */
+  public void isolateAll() {
+    programHeaders = IsolationHeaders.OF_PROGRAM;
   }
 
   /** Gives the program's further tasks, also those of running jobs, a build with more classes. */
@@ -70,7 +77,12 @@ public final class Submitters {
   /** Returns the origin of a task or job that the calling thread submits, with its context. */
   @Nullable Origin captureOrigin(@Nullable CallingBody body) {
     if (body == null) {
-      return withContext(program.origin(), propagators);
+      Origin origin = program.origin();
+      return withContext(
+          programHeaders.isEmpty()
+              ? origin
+              : Objects.requireNonNullElse(origin, Origin.NONE).withHeaders(programHeaders),
+          propagators);
     }
     // A shipped build may run any code here, so it also decides which exceptions it accepts.
     TaskScope.Build build = body.build();

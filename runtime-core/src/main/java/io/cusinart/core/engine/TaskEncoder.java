@@ -1,6 +1,7 @@
 package io.cusinart.core.engine;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.DistributedComputation;
@@ -8,10 +9,13 @@ import io.cusinart.api.NamedComputation;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.internal.CostedComputation;
+import io.cusinart.api.internal.IsolatedComputation;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.internal.blocks.SharingComputation;
+import io.cusinart.core.internal.context.IsolationHeaders;
 import io.cusinart.core.internal.handles.CapturedState;
 import io.cusinart.core.internal.results.KeyedComputation;
+import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.serialization.Payload;
@@ -26,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param maxBytes limit for the computation and the input of a task together
  */
 record TaskEncoder(Submitters submitters, int maxBytes, Supplier<JobServices> services) {
+  private static final String OLD_WORKERS =
+      "workers of an earlier release run isolated tasks in their own JVM; upgrade them";
 
   /** Returns the user's computation, which may be inside an adapter. */
   static Object bodyOf(DistributedComputation<?, ?> computation) {
@@ -65,8 +71,19 @@ record TaskEncoder(Submitters submitters, int maxBytes, Supplier<JobServices> se
   }
 
   /** Returns the origin of a task or job of the calling thread. Must be called once for each. */
-  @Nullable Origin captureOrigin() {
-    return submitters.captureOrigin(BodyThreads.caller());
+  @Nullable Origin captureOrigin(DistributedComputation<?, ?> computation) {
+    Origin origin = submitters.captureOrigin(BodyThreads.caller());
+    if (IsolatedComputation.isIsolated(
+        computation instanceof KeyedComputation<?> keyed ? keyed.body() : computation)) {
+      Origin base = requireNonNullElse(origin, Origin.NONE);
+      origin = base.withHeaders(IsolationHeaders.addTo(base.headers(), 0));
+    }
+    if (origin != null
+        && IsolationHeaders.isIn(origin.headers())
+        && !services.get().allWorkersHave().test(MemberRoles.ISOLATION)) {
+      services.get().reporter().warnOnce(OLD_WORKERS);
+    }
+    return origin;
   }
 
   /** Encodes the computation of a job or a broadcast, once for all its tasks. */

@@ -11,6 +11,7 @@ import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.internal.context.AncestorKeys;
 import io.cusinart.core.internal.context.ContextHeaders;
 import io.cusinart.core.internal.context.IndependenceHeader;
+import io.cusinart.core.internal.context.IsolationHeaders;
 import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.internal.context.TimeFormatHeader;
 import io.cusinart.core.internal.exceptions.ExceptionCodec;
@@ -66,6 +67,7 @@ final class AttemptBody {
   private volatile RuntimeFailure.@Nullable Invalid missingService;
   private volatile @Nullable Throwable factoryFailure;
   private volatile @Nullable AttemptWrites writes;
+  private volatile @Nullable IsolatedAttempt isolated;
   private @Nullable LineSplitter out;
   private @Nullable LineSplitter err;
 
@@ -85,6 +87,18 @@ final class AttemptBody {
   /** Returns the name of a {@link NamedComputation}. */
   Optional<String> declaredName() {
     return Optional.ofNullable(declaredName);
+  }
+
+  void setComputation(Class<?> type, @Nullable String name) {
+    computationClass = type;
+    declaredName = name;
+    if (isolated != null) {
+      context.services().scopes().get().recordStart(new RunningAttempt(attempt));
+    }
+  }
+
+  Optional<IsolatedAttempt> isolated() {
+    return Optional.ofNullable(isolated);
   }
 
   TaskScope.@Nullable Build build() {
@@ -166,8 +180,12 @@ final class AttemptBody {
    */
   Reply run() {
     try {
-      Optional<Reply> refusal = openScope().or(this::loadInputs);
-      return refusal.isPresent() ? refusal.get() : runInContext();
+      Optional<Reply> reply = openScope().or(this::loadInputs);
+      if (reply.isEmpty() && IsolationHeaders.isIn(task.originOrNone().headers())) {
+        isolated = new IsolatedAttempt(attempt, scope);
+        reply = isolated.run();
+      }
+      return reply.isPresent() ? reply.get() : runInContext();
     } finally {
       views.close();
       TaskScope.Build build = build();
@@ -250,7 +268,7 @@ final class AttemptBody {
     return views.onClose(action);
   }
 
-  private Reply refused(Outcome.Reason reason, String detail) {
+  Reply refused(Outcome.Reason reason, String detail) {
     String text = "node %s: %s".formatted(context.node(), ThrowableFormatter.shorten(detail));
     return new Reply.Refused(task.key(), reason, text, RETRY_AFTER);
   }
@@ -299,10 +317,9 @@ final class AttemptBody {
       computation = decodeComputation();
       Object named =
           computation instanceof DelegatingComputation adapter ? adapter.body() : computation;
-      computationClass = named == null ? Void.class : named.getClass();
-      if (named instanceof NamedComputation declared) {
-        declaredName = declared.computationName();
-      }
+      setComputation(
+          named == null ? Void.class : named.getClass(),
+          named instanceof NamedComputation declared ? declared.computationName() : null);
       if (computation instanceof DistributedComputation<?, ?> body && task.elements() != null) {
         return BatchAttempt.run(attempt, body, task.elements());
       }
@@ -370,9 +387,8 @@ final class AttemptBody {
         : Optional.of(new TaskSnapshot(id, task, type, input, build()));
   }
 
-  /** Describes the exception of a task or element, and keeps the task for a replay. */
-  Reply.Flaw recordFailure(TaskId id, Payload input, Throwable thrown) {
-    Reply.Flaw flaw = ThrowableFormatter.of(thrown);
+  /** Keeps a failed task or element for a replay, and returns its error. */
+  Reply.Flaw recordFailure(TaskId id, Payload input, Reply.Flaw flaw) {
     if (firstFailure == null) {
       firstFailure = new RunningAttempt.Failure(id, flaw.type());
     }
@@ -446,20 +462,10 @@ final class AttemptBody {
   }
 
   private Reply.Threw threw(Throwable thrown) {
+    Reply.Flaw text = ThrowableFormatter.of(thrown);
     Reply.Flaw flaw =
-        task.elements() == null
-            ? recordFailure(attempt.id(), task.input(), thrown)
-            : ThrowableFormatter.of(thrown);
-    Reply.Flaw sent = complete(flaw, thrown, 0);
-    return new Reply.Threw(
-        task.key(),
-        sent.type(),
-        sent.message(),
-        sent.stack(),
-        attempt.timing(),
-        sent.retryAfterNanos(),
-        sent.exceptions(),
-        sent.missingService());
+        task.elements() == null ? recordFailure(attempt.id(), task.input(), text) : text;
+    return complete(flaw, thrown, 0).toReply(task.key(), attempt.timing());
   }
 
   /**

@@ -173,7 +173,7 @@ final class BatchAttempt {
         return false;
       }
       TaskId id = Request.Elements.idOf(attempt.id(), elements.indexOf(position));
-      Flaw flaw = attempt.body().recordFailure(id, inputs.encoded(), thrown);
+      Flaw flaw = attempt.body().recordFailure(id, inputs.encoded(), ThrowableFormatter.of(thrown));
       addFlaw(attempt.body().complete(flaw, thrown, position));
       return true;
     }

@@ -2,6 +2,7 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.NamedComputation;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.isolation.ChildJvms;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.Payload;
@@ -62,6 +63,16 @@ public final class RunningAttempt {
   /** Returns the thread of the body; empty if the attempt waits in the queue. */
   public Optional<Thread> thread() {
     return Optional.ofNullable(attempt.thread());
+  }
+
+  /** Returns the child JVM that runs the attempt, if one does. */
+  public Optional<ChildJvms.Place> child() {
+    return attempt.body().isolated().flatMap(IsolatedAttempt::place);
+  }
+
+  /** Tests if the body is parked while it has unfinished tasks of its own. */
+  public boolean waitsForTasks() {
+    return attempt.tasksOut() > 0 && thread().filter(Worker::isParked).isPresent();
   }
 
   /** Returns the position of a task among the inputs of this attempt; empty if it is not one. */

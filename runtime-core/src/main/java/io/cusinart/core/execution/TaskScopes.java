@@ -31,6 +31,9 @@ public interface TaskScopes {
   /** Keeps a task whose body has thrown, so that it can be replayed. */
   void recordFailure(TaskSnapshot task, Reply.Flaw flaw);
 
+  /** Records an isolated attempt whose computation was decoded, before its body runs. */
+  default void recordStart(RunningAttempt attempt) {}
+
   /** Records an attempt that has run, after its last reply was sent. Called for every attempt. */
   default void recordEnd(RunningAttempt attempt, Reply last) {}
 

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,7 @@ public final class JobReporter {
 
   private final KernelServices kernel;
   private final boolean worker;
+  private final AtomicReference<String> lastWarning = new AtomicReference<>("");
   private final JobList known = new JobList();
   private final PeerClient<List<JobStatus>, List<JobStatus>> client;
   private final Map<JobProgress, Optional<ProgressBar>> running = new ConcurrentHashMap<>();
@@ -102,6 +104,13 @@ public final class JobReporter {
       LOG.warn("{}", text);
     } else {
       print("warning: " + text);
+    }
+  }
+
+  /** Prints or logs a warning, unless it was the previous one of this method. */
+  public void warnOnce(String text) {
+    if (!text.equals(lastWarning.getAndSet(text))) {
+      warn(text, false);
     }
   }
 

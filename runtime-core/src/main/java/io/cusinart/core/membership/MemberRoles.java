@@ -35,6 +35,9 @@ public final class MemberRoles {
   /** Role of members that can store the times of shared results in UTC. */
   public static final String UTC_RESULTS = "cusinart-utc-results";
 
+  /** Role of members that know isolated tasks, whose headers earlier releases ignore. */
+  public static final String ISOLATION = "cusinart-isolation";
+
   /** Role of members that support the second version of replicated state. */
   public static final String STATE_2 = "cusinart-state-2";
 

@@ -109,6 +109,7 @@ final class NodeConfig {
     roles.add(NodeVersion.ownRole());
     roles.add(MemberRoles.STATE_2);
     roles.add(MemberRoles.UTC_RESULTS);
+    roles.add(MemberRoles.ISOLATION);
     if (settings.kernel().transport().enabled()) {
       roles.add(MemberRoles.HEALTH_CALLS);
       roles.add(profile(settings).toRole());

@@ -49,6 +49,9 @@ final class ProgramServices {
         UserObjectCodec.create(settings.kernel().serialization(), loader)
             .withApplicationClasses(config);
     this.submitters = new Submitters(codec, propagators, ListedExceptions.from(config));
+    if (config.getBoolean(CodeSettings.ISOLATE_ALL)) {
+      submitters.isolateAll();
+    }
     this.classPath = ClassPath.of(ProgramClassLoader.of(loader), settings.host());
     this.shipping = settings.worker() && CodeSettings.from(config).shipping();
     // With TLS, only the role deploy may ship code, but this codec reads the bytes of all members.
@@ -86,6 +89,7 @@ final class ProgramServices {
       NodeServices services,
       SharedValues shared,
       Supplier<Incarnation> current) {
+    state.services().provideBuiltIn(SharedValues.class, shared);
     var traces = new TraceService(services, () -> current.get().components().engine());
     if (!state.settings().worker()) {
       var role = new ShippingRole(state.nodes());

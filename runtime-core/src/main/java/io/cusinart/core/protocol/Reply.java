@@ -161,6 +161,18 @@ public sealed interface Reply extends WireMessage {
       this(type, message, stack, 0, 0);
     }
 
+    /** Returns this error as that of the element at a position of its attempt. */
+    public Flaw at(int element) {
+      int named = retryAfterNanos == 0 ? 0 : element;
+      return new Flaw(type, message, stack, retryAfterNanos, named, exceptions, missingService);
+    }
+
+    /** Returns this error as the reply of a single task. */
+    public Threw toReply(AttemptKey key, Timing timing) {
+      return new Threw(
+          key, type, message, stack, timing, retryAfterNanos, exceptions, missingService);
+    }
+
     /** Returns the failure of a body that has thrown on this node, see {@link ExceptionCodec}. */
     public RuntimeFailure undecodedFailure(NodeId node) {
       return ExceptionCodec.undecoded(node, type, message, stack, exceptions);

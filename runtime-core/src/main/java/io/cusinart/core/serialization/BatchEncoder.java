@@ -93,6 +93,14 @@ public final class BatchEncoder implements AutoCloseable {
     }
   }
 
+  /** Returns the batch of one value that is encoded already; an empty one stands for none. */
+  public static Payload ofOne(Payload value) {
+    var slot = new Output(Output.varIntLength(value.size(), true) + value.size());
+    slot.writeVarInt(value.size(), true);
+    slot.writeBytes(value.array(), value.offset(), value.size());
+    return new Payload(slot.getBuffer());
+  }
+
   /** Returns the handles in the value that was added last. */
   public Captures lastCaptures() {
     return lastCaptures;

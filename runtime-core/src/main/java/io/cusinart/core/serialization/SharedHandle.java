@@ -61,6 +61,11 @@ public final class SharedHandle<T> implements Shared<T> {
     }
   }
 
+  /** Returns the number by which the owner knows the value. */
+  public long id() {
+    return id;
+  }
+
   /** Returns the value as {@link Store#get} does. */
   Object resolve() {
     return store.get(owner, id);

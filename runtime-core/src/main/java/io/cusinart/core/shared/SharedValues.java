@@ -21,6 +21,7 @@ import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Registration;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,9 @@ public final class SharedValues implements SharedHandle.Store {
   /** Stands for null in the cache. */
   private static final Object NULL = new Object();
 
+  /** Stands for the codec of the values that are cached as bytes, for child JVMs. */
+  private static final Object ENCODED = new Object();
+
   private final long maxOwnedBytes = Runtime.getRuntime().maxMemory() / 4;
   private final ValueCache cache = new ValueCache(Runtime.getRuntime().maxMemory() / 16);
   private final Map<Long, Owned> owned = new ConcurrentHashMap<>();
@@ -79,6 +84,7 @@ public final class SharedValues implements SharedHandle.Store {
   private final UserObjectCodec codec;
   private final PeerClient<SharedMessage, SharedMessage> client;
   private final ValueFetcher fetcher;
+  private volatile @Nullable BiFunction<Payload, UserObjectCodec, Shared<?>> host;
   private Set<PeerId> members = Set.of();
 
   /** Starts the service of a node, which lasts as long as the node. */
@@ -93,8 +99,24 @@ public final class SharedValues implements SharedHandle.Store {
   }
 
   /** Shares a value of the program; see {@link io.cusinart.api.ExecutionEngine#share}. */
+  @SuppressWarnings("unchecked") // The host returns the handle of this value.
   public <T> Shared<T> share(T value, UserObjectCodec valueCodec) {
     Payload encoded = valueCodec.pack(requireNonNull(value, "value"));
+    if (host != null) {
+      return (Shared<T>) host.apply(encoded, valueCodec);
+    }
+    CallingBody task = BodyThreads.caller();
+    return share(
+        encoded, storeOf(valueCodec), task == null ? Origin.NONE : task.originOfChildren());
+  }
+
+  /** Has another node own the values that are shared here, because this one may end earlier. */
+  public void shareThrough(BiFunction<Payload, UserObjectCodec, Shared<?>> owner) {
+    host = owner;
+  }
+
+  /** Shares an encoded value within the limit, on behalf of the task that an origin names. */
+  public <T> SharedHandle<T> share(Payload encoded, SharedHandle.Store store, Origin origin) {
     long open = ownedBytes.get() - retained.closedBytes();
     if (open > 0 && open + sizeOf(encoded) > maxOwnedBytes) {
       throw new RuntimeFailure.Unavailable(
@@ -102,9 +124,7 @@ public final class SharedValues implements SharedHandle.Store {
               .formatted(open, encoded.size(), maxOwnedBytes),
           Duration.ofSeconds(1));
     }
-    CallingBody task = BodyThreads.caller();
-    return shareEncoded(
-        encoded, storeOf(valueCodec), task == null ? Origin.NONE : task.originOfChildren());
+    return shareEncoded(encoded, store, origin);
   }
 
   /** Shares bytes that the caller keeps in memory anyway, regardless of the limit. */
@@ -230,7 +250,8 @@ public final class SharedValues implements SharedHandle.Store {
         });
   }
 
-  private void releaseFor(long program, long id) {
+  /** Releases a value of this node if a task of this program has shared it. */
+  public void releaseFor(long program, long id) {
     Owned value = owned.get(id);
     if (value != null && value.isOfProgram(program)) {
       release(id);
@@ -252,9 +273,18 @@ public final class SharedValues implements SharedHandle.Store {
     cache.removeDecodedBy(valueCodec);
   }
 
-  /** Returns the cached values of these owners that a codec has decoded, by id. */
+  /** Returns the cached values of these owners by id, as a codec has decoded them or as bytes. */
   public Map<Long, Object> cachedValues(Set<String> owners, UserObjectCodec valueCodec) {
-    return cache.valuesOf(owners, valueCodec);
+    var values = new HashMap<>(cache.valuesOf(owners, valueCodec));
+    values.putAll(cache.valuesOf(owners, ENCODED));
+    return values;
+  }
+
+  /** Returns the bytes of a value, which are fetched once for all child JVMs. Blocks. */
+  public Payload getEncoded(String owner, long id) {
+    return (Payload)
+        loadIntoCache(
+            owner, new ValueCache.Key(id, ENCODED), () -> load(owner, id, bytes -> bytes));
   }
 
   @Override
@@ -265,7 +295,10 @@ public final class SharedValues implements SharedHandle.Store {
   private Object get(String owner, long id, UserObjectCodec valueCodec) {
     var key = new ValueCache.Key(id, valueCodec);
     Object cached = cache.find(key);
-    return cached != null ? cached : loadIntoCache(owner, key, () -> load(owner, id, valueCodec));
+    return cached != null
+        ? cached
+        : loadIntoCache(
+            owner, key, () -> load(owner, id, bytes -> requireNonNull(valueCodec.decode(bytes))));
   }
 
   private Object loadIntoCache(
@@ -283,13 +316,13 @@ public final class SharedValues implements SharedHandle.Store {
     }
   }
 
-  private ValueCache.Loaded load(String owner, long id, UserObjectCodec valueCodec) {
+  private ValueCache.Loaded load(String owner, long id, Function<Payload, Object> decoder) {
     Owned own = owned.get(id);
     if (own == null && owner.equals(self)) {
       throw closed();
     }
     Payload encoded = own == null ? fetcher.fetch(owner, id) : own.encoded();
-    return new ValueCache.Loaded(requireNonNull(valueCodec.decode(encoded)), sizeOf(encoded));
+    return new ValueCache.Loaded(decoder.apply(encoded), sizeOf(encoded));
   }
 
   private RuntimeFailure closed() {

@@ -2,6 +2,7 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.Options;
+import io.cusinart.core.internal.context.IsolationHeaders;
 import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.scheduling.CostModel;
@@ -41,8 +42,20 @@ public record EncodedTask(
     this(name, computation, input, cost, options, elements, null);
   }
 
-  /** Returns a copy with this origin. */
+  /**
+   * Returns a copy with this origin. An isolated task declares its memory in its headers, because
+   * it takes nothing from the heap of a worker. It never uses the blocking pool, most of whose
+   * tasks would spend their timeouts waiting for a child JVM.
+   */
   public EncodedTask withOrigin(@Nullable Origin newOrigin) {
+    long bytes = cost.memoryBytes();
+    if ((bytes > 0 || cost.blocking())
+        && newOrigin != null
+        && IsolationHeaders.isIn(newOrigin.headers())) {
+      Origin sized = newOrigin.withHeaders(IsolationHeaders.addTo(newOrigin.headers(), bytes));
+      var inChild = new ComputationCost(cost.cpuTime(), 0, cost.inputBytes(), false);
+      return new EncodedTask(name, computation, input, inChild, options, elements, sized);
+    }
     return new EncodedTask(name, computation, input, cost, options, elements, newOrigin);
   }
 

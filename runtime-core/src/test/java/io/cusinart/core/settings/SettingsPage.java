@@ -37,7 +37,7 @@ final class SettingsPage {
       bytes or strings with a unit, such as `"64 MiB"`. *Live* gives the name under which `cusinart ctl` changes a
       setting [while the node runs](live-settings.md).
 
-      Only the `cusinart` command has the sections [`[log]`](#log) and [`[drivers]`](#drivers).
+      Only the `cusinart` command has the sections [`[log]`](#log), [`[drivers]`](#drivers) and [`[isolation]`](#isolation).
       """;
 
   private static final Map<KeyType, String> KINDS =

@@ -284,8 +284,25 @@ public final class BlockService implements InputLoader {
 
   @Override
   public Registration load(byte[] locations) {
+    return inputs.add(fetch(decode(locations)));
+  }
+
+  /**
+   * Returns the locations of inputs that this node has {@linkplain #load loaded}, for a child JVM.
+   */
+  public byte[] locateHere(byte[] locations) {
+    long self = kernel.membership().now().self().incarnation();
+    return encode(decode(locations).stream().map(each -> each.servedBy(self)).toList());
+  }
+
+  private List<PartLocation> decode(byte[] locations) {
     List<?> decoded = (List<?>) requireNonNull(codec.decode(locations));
-    return inputs.add(fetch(decoded.stream().map(PartLocation.class::cast).toList()));
+    return decoded.stream().map(PartLocation.class::cast).toList();
+  }
+
+  /** Returns this node's side of the move of an attempt's result from a child JVM to its worker. */
+  public ResultTransfer transferOf(TaskId task, int attempt) {
+    return new ResultTransfer(store, task, attempt);
   }
 
   /**

@@ -77,7 +77,8 @@ public sealed class BuildClassLoader extends URLClassLoader permits ShippedClass
     }
   }
 
-  static boolean isApi(String name) {
+  /** Tests if a class belongs to the runtime, or to a library whose types appear in its API. */
+  public static boolean isApi(String name) {
     for (String prefix : API_PREFIXES) {
       if (name.startsWith(prefix)) {
         return true;
@@ -89,6 +90,11 @@ public sealed class BuildClassLoader extends URLClassLoader permits ShippedClass
   /** Tests if a class or package is taken from the node, if the node has it. */
   static boolean belongsToNode(String name) {
     return isApi(name) || name.startsWith(LOGBACK);
+  }
+
+  /** Returns the names of the classes outside the API that are taken from the node. */
+  public final Set<String> serviceTypes() {
+    return serviceTypes;
   }
 
   /** Returns the loader of the node's own classes. */

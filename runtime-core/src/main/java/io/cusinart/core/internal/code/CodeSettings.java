@@ -24,6 +24,9 @@ public record CodeSettings(
   /** The key of {@link #taskOutput}. */
   public static final String TASK_OUTPUT = "cusinart.code.task-output";
 
+  /** The key of the setting that isolates all tasks of a program. */
+  public static final String ISOLATE_ALL = "cusinart.code.isolate-tasks";
+
   /** The key of {@link #variables}. */
   public static final String VARIABLES = "cusinart.code.environment-variables";
 

@@ -5,6 +5,9 @@ import io.cusinart.core.internal.context.BuildPropagators;
 import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.serialization.TaskCodecs;
+import io.cusinart.core.serialization.UserObjectCodec;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +63,25 @@ public final class LoadedBuild implements TaskScope.Build {
     this.codecs = codecs;
     this.clock = clock;
     this.lastUsedNanos = clock.getAsLong();
+  }
+
+  /**
+   * Loads the jars that a worker has stored into its child JVM.
+   *
+   * @param own the codec for the classes of the runtime
+   * @param serviceTypes see {@link BuildClassLoader#serviceTypes}
+   */
+  public static LoadedBuild open(List<Path> jars, Set<String> serviceTypes, UserObjectCodec own)
+      throws IOException {
+    var loader = new ShippedClassLoader(jars, LoadedBuild.class.getClassLoader(), serviceTypes);
+    JdkRegistries.register(loader);
+    return new LoadedBuild(
+        0, List.of(), loader, new TaskCodecs(own.forLoader(loader)), System::nanoTime);
+  }
+
+  /** Releases the resources of a build that was {@linkplain #open opened}. Blocks. */
+  public void close() {
+    var _ = BuildCleanup.run(this);
   }
 
   long program() {

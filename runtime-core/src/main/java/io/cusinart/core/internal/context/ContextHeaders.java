@@ -34,12 +34,14 @@ public final class ContextHeaders {
 
   /** Returns the headers that nested tasks inherit. */
   public static Map<String, String> inherited(Map<String, String> headers) {
-    return TimeFormatHeader.removeFrom(IndependenceHeader.removeFrom(headers));
+    return IsolationHeaders.inherited(
+        TimeFormatHeader.removeFrom(IndependenceHeader.removeFrom(headers)));
   }
 
   /** Returns the headers of the propagators, without those of the runtime. */
   public static Map<String, String> ofPropagators(Map<String, String> headers) {
-    return StateHeader.removeFrom(AncestorKeys.removeFrom(inherited(headers)));
+    return IsolationHeaders.removeFrom(
+        StateHeader.removeFrom(AncestorKeys.removeFrom(inherited(headers))));
   }
 
   /**

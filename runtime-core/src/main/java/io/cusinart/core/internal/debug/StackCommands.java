@@ -4,6 +4,7 @@ import io.cusinart.api.TaskId;
 import io.cusinart.core.execution.RunningAttempt;
 import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.internal.exceptions.StackFrames;
+import io.cusinart.core.internal.isolation.ChildJvms;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -74,6 +75,7 @@ public final class StackCommands {
 
   private static Attempt describe(RunningAttempt attempt, boolean withStack) {
     Optional<Thread> thread = attempt.thread();
+    Optional<ChildJvms.Place> child = attempt.child();
     return new Attempt(
         attempt.request().key().task().toString(),
         attempt.request().count(),
@@ -81,12 +83,18 @@ public final class StackCommands {
         thread.isEmpty()
             ? ""
             : attempt.computation().replaceFirst("^(.*)\\$\\$Lambda.*", "lambda in $1"),
-        thread.map(each -> each.getState().name().toLowerCase(Locale.ROOT)).orElse("queued"),
-        thread.filter(_ -> withStack).map(StackCommands::framesOf).orElse(List.of()));
+        child
+            .map(each -> "in child JVM " + each.pid())
+            .or(() -> thread.map(each -> each.getState().name().toLowerCase(Locale.ROOT)))
+            .orElse("queued"),
+        thread
+            .filter(_ -> withStack)
+            .map(own -> child.isPresent() ? child.get().frames().get() : framesOf(own))
+            .orElse(List.of()));
   }
 
   /** Returns the frames of a body, without those of the pool below them. */
-  private static List<String> framesOf(Thread thread) {
+  public static List<String> framesOf(Thread thread) {
     List<StackTraceElement> frames =
         Arrays.stream(thread.getStackTrace())
             .takeWhile(frame ->

@@ -7,6 +7,7 @@ import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.execution.TaskSnapshot;
 import io.cusinart.core.internal.code.LoadedBuild;
 import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -151,7 +152,7 @@ public final class TaskRecorder {
       }
       String id = each.getKey().toString();
       SharedCopy known = sharedCopies.get(id);
-      byte[] value = known == null ? codec.packForTask(each.getValue()).bytes() : known.bytes;
+      byte[] value = known == null ? bytesOf(each.getValue(), codec) : known.bytes;
       if (value.length <= room) {
         encoded.put(id, value);
         room -= value.length;
@@ -163,6 +164,11 @@ public final class TaskRecorder {
       }
     }
     return encoded;
+  }
+
+  /** The values of child JVMs are encoded already. */
+  private static byte[] bytesOf(Object value, UserObjectCodec codec) {
+    return (value instanceof Payload encoded ? encoded : codec.packForTask(value)).bytes();
   }
 
   synchronized Optional<TaskRecording> find(TaskId task) {

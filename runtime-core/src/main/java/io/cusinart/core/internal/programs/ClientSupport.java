@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The services of a client for the workers that run its tasks. Thread-safe. */
 public final class ClientSupport {
+  /** The key that marks the client of a child JVM, whose tasks have the build of their program. */
+  public static final String CHILD_JVM = "cusinart-command.child-jvm";
+
   private static final Duration END_TIMEOUT = Duration.ofMillis(300);
 
   private final Submitters submitters;
@@ -36,6 +39,7 @@ public final class ClientSupport {
   private final BooleanSupplier allWorkersShip;
   private final String host;
   private final boolean hasWholeBuild;
+  private final boolean isChildJvm;
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final CodeSettings settings;
   private final BuildServer server;
@@ -56,6 +60,7 @@ public final class ClientSupport {
     this.host = classPath.host();
     this.hasWholeBuild = classPath.problem().isEmpty();
 
+    this.isChildJvm = kernel.config().hasPath(CHILD_JVM);
     this.settings = CodeSettings.from(kernel.config());
     this.server = new BuildServer(kernel, settings, classPath);
     this.workers = kernel.peers().register(ProgramMessage.PROTOCOL, this::onRequest);
@@ -123,7 +128,7 @@ public final class ClientSupport {
   /** Asks the workers to compare their builds with this client's now. Does not block. */
   public void announceBuild() {
     // The first task of a source file usually brings another build.
-    if (hasWholeBuild || !allWorkersShip.getAsBoolean()) {
+    if (!isChildJvm && (hasWholeBuild || !allWorkersShip.getAsBoolean())) {
       server.announce();
     }
   }

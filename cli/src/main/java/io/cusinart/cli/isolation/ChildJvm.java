@@ -1,0 +1,350 @@
+package io.cusinart.cli.isolation;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.internal.exit.ChildProcesses;
+import io.cusinart.core.internal.isolation.ChildJvms;
+import io.cusinart.core.program.ProgramEnvironment;
+import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Origin;
+import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.Request;
+import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.ProtocolFailure;
+import io.cusinart.core.shared.SharedValues;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One child JVM, as its worker sees it. It serves one build of one program. Thread-safe. */
+final class ChildJvm {
+  /** The time in which a child closes the values of its program. */
+  static final Duration EXIT_TIMEOUT = Duration.ofSeconds(15);
+
+  /** The time in which a cancelled task can clean up before its child is killed. */
+  private static final Duration KILL_DELAY = Duration.ofSeconds(3);
+
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration STACK_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
+  private static final Logger LOG = LoggerFactory.getLogger(ChildJvm.class);
+
+  /**
+   * The tasks that may share a child.
+   *
+   * @param build null for the worker's own classes
+   * @param declared whether the tasks declare their memory
+   */
+  record Kind(long program, ChildJvms.@Nullable Build build, boolean declared) {}
+
+  final Kind kind;
+  final long heapBytes;
+
+  private final ChildCommandLine commands;
+  private final KernelServices node;
+  private final Runnable onChange;
+  private final Map<AttemptKey, ChildRun> runs = new ConcurrentHashMap<>();
+  private final CompletableFuture<Process> process = new CompletableFuture<>();
+  private final CompletableFuture<ChildLink> ready = new CompletableFuture<>();
+  private volatile BiConsumer<Boolean, String> output = (_, _) -> {};
+  private volatile Origin origin = Origin.NONE;
+  private volatile boolean retired;
+  private volatile boolean ended;
+
+  /**
+   * Creates a child that has no process yet.
+   *
+   * @param onChange is called without a lock when the child may have become available, or has ended
+   */
+  ChildJvm(
+      Kind kind,
+      long heapBytes,
+      ChildCommandLine commands,
+      KernelServices node,
+      Runnable onChange) {
+    this.kind = kind;
+    this.heapBytes = heapBytes;
+    this.commands = commands;
+    this.node = node;
+    this.onChange = onChange;
+  }
+
+  /** Starts the process on a thread that has nothing of the calling task. Does not block. */
+  void start(ProgramEnvironment environment) {
+    Thread thread =
+        Thread.ofVirtual()
+            .name("cusinart-child")
+            .inheritInheritableThreadLocals(false)
+            .unstarted(() -> {
+              try {
+                launch(environment);
+                watch(process.resultNow());
+              } catch (IOException | InterruptedException | RuntimeFailure failed) {
+                kill();
+                ready.completeExceptionally(
+                    new RuntimeFailure.Invalid(
+                        "a child JVM cannot start: %s; see the log of the node"
+                            .formatted(failed.getMessage())));
+              } finally {
+                ended = true;
+                onChange.run();
+              }
+            });
+    thread.setContextClassLoader(commands.loader());
+    thread.start();
+  }
+
+  private void launch(ProgramEnvironment environment) throws IOException {
+    Path directory = TemporaryDirectory.create();
+    Path socket = directory.resolve("link");
+    ChildLink link;
+    try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      server.bind(UnixDomainSocketAddress.of(socket));
+      Process started = commands.start(heapBytes, socket);
+      process.complete(started);
+      killUnlessDone(ready, START_TIMEOUT);
+      var _ = started.onExit().thenRun(() -> closeQuietly(server));
+      link = new ChildLink(server.accept(), commands.maxMessageBytes());
+    } catch (ClosedChannelException _) {
+      throw new IOException("it has exited with status " + process.resultNow().exitValue());
+    } finally {
+      TemporaryDirectory.delete(directory);
+    }
+    var _ = link.send(commands.setupOf(kind.build(), environment));
+    try {
+      var _ = link.receive();
+    } catch (IOException _) {
+      link.close();
+      throw new IOException("it has exited with a heap of %s MiB".formatted(heapBytes >> 20));
+    }
+    ready.complete(link);
+    onChange.run();
+  }
+
+  private static void closeQuietly(ServerSocketChannel server) {
+    try {
+      server.close();
+    } catch (IOException _) {
+      // The descriptor is released in any case.
+    }
+  }
+
+  /** Retires the child when its program has ended, and fails its tasks when it has exited. */
+  private void watch(Process running) throws InterruptedException {
+    ChildLink link = ready.resultNow();
+    Thread reader =
+        Thread.ofPlatform().daemon().name("cusinart-child-" + pid()).start(() -> read(link));
+    ChildJvms.Build build = kind.build();
+    while (!running.waitFor(WATCH_INTERVAL)) {
+      if (retired
+          || (build == null
+              ? node.membership().now().member(kind.program()).isEmpty()
+              : build.unloaded().getAsBoolean())) {
+        retire();
+      }
+    }
+    // A process that the task has forked may keep the socket open.
+    var _ = reader.join(KILL_DELAY);
+    link.close();
+    reader.join();
+    failRuns(ChildExit.of(running.exitValue(), heapBytes, commands.findCrashReport(pid())));
+  }
+
+  private void read(ChildLink link) {
+    try {
+      while (true) {
+        handle(link.receive(), link);
+      }
+    } catch (IOException _) {
+      // The child has ended, or was told to.
+    } finally {
+      retired = true;
+      killUnlessDone(process.resultNow().onExit(), EXIT_TIMEOUT);
+    }
+  }
+
+  private void handle(Object message, ChildLink link) {
+    SharedValues shared = node.service(SharedValues.class);
+    switch (message) {
+      case ChildMessage.Line(boolean error, String text) -> output.accept(error, text);
+      case ChildMessage.GetShared(long call, String owner, long id) ->
+          link.answer(call, () -> shared.getEncoded(owner, id).bytes());
+      case ChildMessage.Share(long call, byte[] bytes) ->
+          link.answer(
+              call,
+              () ->
+                  ByteBuffer.allocate(Long.BYTES)
+                      .putLong(shared.share(new Payload(bytes), shared, origin).id())
+                      .array());
+      case ChildMessage.Release(long id) -> shared.releaseFor(kind.program(), id);
+      case ChildMessage.Decoded decoded -> pass(decoded.key(), message);
+      case ChildMessage.Waiting waiting -> pass(waiting.key(), message);
+      case ChildMessage.Stored stored -> pass(stored.key(), message);
+      case Reply.Reported reported -> pass(reported.key(), message);
+      case Reply.Missing _ -> {} // The task had ended before its cancellation arrived.
+      case Reply reply -> end(reply);
+      default -> throw new ProtocolFailure("a child JVM must not send " + message.getClass());
+    }
+  }
+
+  private void pass(AttemptKey key, Object message) {
+    Optional.ofNullable(runs.get(key)).ifPresent(run -> run.onMessage(message, commands.loader()));
+  }
+
+  private void end(Reply reply) {
+    Optional<Reply> outOfMemory = ChildExit.explainOutOfMemory(reply, heapBytes);
+    // The error may have left any class of the child in a broken state.
+    retired |= outOfMemory.isPresent();
+    Optional.ofNullable(runs.remove(reply.key()))
+        .ifPresent(run -> run.end(outOfMemory.orElse(reply)));
+    onChange.run();
+  }
+
+  /** Blames the task that was not waiting for others. Those that were may be repeated. */
+  private void failRuns(ChildExit exit) {
+    List<ChildRun> lost;
+    synchronized (this) {
+      retired = true;
+      lost = List.copyOf(runs.values());
+      runs.clear();
+    }
+    for (ChildRun run : lost) {
+      if (!run.isCancelled()) {
+        LOG.warn(
+            "Task [{}] has failed in child JVM [{}]: {}",
+            run.task.key().task(),
+            pid(),
+            exit.text());
+      }
+      run.end(
+          run.isCancelled()
+              ? new Reply.GivenUp(run.task.key(), true)
+              : exit.replyTo(run.task.key(), lost.size() > 1 && run.isWaiting()));
+    }
+  }
+
+  /**
+   * Takes a task if the child is ready and has none.
+   *
+   * @param besideParents whether to take it also if all tasks of the child wait, and are less deep
+   */
+  synchronized boolean tryTake(ChildRun run, boolean besideParents) {
+    if (retired
+        || ended
+        || !ready.isDone()
+        || ready.isCompletedExceptionally()
+        || !runs.values().stream()
+            .allMatch(each ->
+                besideParents && each.isWaiting() && each.task.depth() < run.task.depth())) {
+      return false;
+    }
+    runs.put(run.task.key(), run);
+    return true;
+  }
+
+  /** Runs a task that was taken. After a cancellation, it waits for at most the given time. */
+  Reply run(ChildRun run, Duration patience) {
+    ChildLink link = ready.resultNow();
+    AttemptKey key = run.task.key();
+    output = run.attempt.output();
+    origin = run.task.originOrNone().below(key.task());
+    run.attempt.onStarted(new ChildJvms.Place(pid(), () -> framesOf(key)));
+    var _ = link.send(run.task);
+    if (!run.await()) {
+      var _ = link.send(new Request.Cancel(key));
+      killUnlessDone(run.last, KILL_DELAY);
+    }
+    return run.last.isDone()
+        ? run.last.resultNow()
+        : run.last
+            .copy()
+            .completeOnTimeout(
+                new Reply.GivenUp(key, true), patience.toNanos(), TimeUnit.NANOSECONDS)
+            .join();
+  }
+
+  private List<String> framesOf(AttemptKey key) {
+    return ready
+        .resultNow()
+        .call(call -> new ChildMessage.GetStack(call, key), STACK_TIMEOUT)
+        .thenApply(bytes -> new String(bytes, StandardCharsets.UTF_8).lines().toList())
+        .exceptionally(_ -> List.of("(the child JVM does not reply)"))
+        .join();
+  }
+
+  /** Lets the child take no further task, and ends it if it has none. */
+  synchronized void retire() {
+    retired = true;
+    if (runs.isEmpty()) {
+      ready.resultNow().close();
+    }
+  }
+
+  private void killUnlessDone(CompletableFuture<?> step, Duration delay) {
+    var _ =
+        step.copy()
+            .orTimeout(delay.toMillis(), TimeUnit.MILLISECONDS)
+            .exceptionallyAsync(
+                _ -> {
+                  kill();
+                  return null;
+                },
+                Thread::startVirtualThread);
+  }
+
+  private void kill() {
+    retired = true;
+    var _ =
+        process.thenAccept(running -> {
+          List<ProcessHandle> descendants = ChildProcesses.descendantsOf(running.toHandle());
+          running.destroyForcibly();
+          descendants.forEach(ProcessHandle::destroyForcibly);
+        });
+  }
+
+  /** Throws a {@link RuntimeFailure} if the child has failed to start. */
+  void checkStart() {
+    if (ready.isCompletedExceptionally()) {
+      throw (RuntimeFailure) ready.exceptionNow();
+    }
+  }
+
+  /** Tests if the child is about to become available or to free its memory. */
+  boolean isChanging() {
+    return isStarting() || (retired && runs.isEmpty());
+  }
+
+  boolean isStarting() {
+    return !ready.isDone();
+  }
+
+  boolean hasEnded() {
+    return ended;
+  }
+
+  /** Returns the id of the process; 0 if it has not started. */
+  long pid() {
+    return process.isDone() ? process.resultNow().pid() : 0;
+  }
+
+  List<ChildRun> runs() {
+    return List.copyOf(runs.values());
+  }
+}

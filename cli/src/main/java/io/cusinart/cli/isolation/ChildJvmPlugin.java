@@ -1,0 +1,77 @@
+package io.cusinart.cli.isolation;
+
+import com.typesafe.config.Config;
+import io.cusinart.core.internal.admin.WorkerListCommand;
+import io.cusinart.core.internal.isolation.ChildJvms;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.NodePlugin;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerHandler;
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.RecordCodec;
+import io.cusinart.core.settings.NodeSettings;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Gives a worker of the {@code cusinart} command its {@link ChildJvms}. Thread-safe. */
+public final class ChildJvmPlugin implements NodePlugin {
+  static final String HEAP = "cusinart.isolation.heap";
+  private static final String MAX_CHILDREN = "cusinart.isolation.max-children";
+  private static final int MOST_CHILDREN = 1_024;
+  private static final RecordCodec<ChildReport> CODEC = RecordCodec.of(ChildReport.class);
+
+  private final NodeSettings worker;
+  private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
+  private final int maxChildren;
+  private final long heapBytes;
+
+  /**
+   * Creates the plugin of a worker, whose classes the context class loader has.
+   *
+   * @throws IllegalArgumentException if a setting is invalid
+   */
+  public ChildJvmPlugin(NodeSettings worker, Config config) {
+    this.worker = worker;
+    this.maxChildren = config.getInt(MAX_CHILDREN);
+    this.heapBytes = config.getBytes(HEAP);
+    if (maxChildren < 0 || maxChildren > MOST_CHILDREN) {
+      throw new IllegalArgumentException(
+          "%s must be 0 to %s but is %s".formatted(MAX_CHILDREN, MOST_CHILDREN, maxChildren));
+    }
+    if (heapBytes != 0 && heapBytes < ChildMemory.MIN_HEAP_BYTES) {
+      throw new IllegalArgumentException(
+          "%s must be 0 or at least 64 MiB but is %s bytes".formatted(HEAP, heapBytes));
+    }
+  }
+
+  @Override
+  public int order() {
+    return Integer.MIN_VALUE + 1;
+  }
+
+  @Override
+  public void start(KernelServices node) {
+    var commands = new ChildCommandLine(worker, node, loader);
+    var pool = new ChildPool(node, worker.kernel().execution(), commands, maxChildren, heapBytes);
+    var _ = node.provide(ChildJvms.class, pool);
+    Supplier<ChildReport> own = () -> new ChildReport(worker.name().value(), pool.describe());
+    PeerClient<ChildReport, ChildReport> peers =
+        node.peers()
+            .register(
+                new PeerProtocol<>(ChildReport.SERVICE, CODEC, CODEC, PeerProtocol.Limits.DEFAULT),
+                PeerHandler.blocking((_, _) -> own.get()));
+    var _ =
+        node.admin()
+            .register(
+                ChildReport.SERVICE,
+                new WorkerListCommand<>(
+                    node.membership(),
+                    own,
+                    peer ->
+                        peers
+                            .call(peer, new ChildReport("", List.of()))
+                            .handle((report, _) -> Optional.ofNullable(report)),
+                    ChildReport::node));
+  }
+}

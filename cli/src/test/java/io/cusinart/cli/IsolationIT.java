@@ -1,0 +1,187 @@
+package io.cusinart.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.testkit.process.JavaProcess;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tasks in child JVMs of the workers of {@code up}. The program is {@code isolation/Cases.java}.
+ */
+@Tag("slow")
+final class IsolationIT {
+  private static final List<String> FEATURES =
+      List.of(
+          "[node-1] tea é",
+          "first: node 1000 1 red",
+          "shared: made by a task, made by a task",
+          "kept: 100000 100000",
+          "nested: [7, 7, 7, 7, 7, 7] 11",
+          "dataset: [0=16668333, 1=16661667, 2=16665000]",
+          "once: 1 1");
+
+  /** With two children, nested tasks must run beside the tasks that wait for them. */
+  private static final String TWO_CHILDREN =
+      "isolation.max-children = 2\nexecution.cpu-threads = 2";
+
+  @TempDir Path directory;
+
+  private String program() throws IOException {
+    try (InputStream source = IsolationIT.class.getResourceAsStream("/isolation/Cases.java")) {
+      return ""
+          + Files.write(
+              directory.resolve("Cases.java"), Objects.requireNonNull(source).readAllBytes());
+    }
+  }
+
+  private static void assertBadInputsFailAlone(List<String> lines) {
+    assertThat(String.join("\n", lines))
+        .containsPattern("(?m)^0: .*crashed with SIGSEGV.*hs_err_pid\\d+.log .input at index 0.")
+        .containsPattern("(?m)^50: .*exited with status 3.*input at index 50")
+        .containsPattern("(?m)^51: .*crashed with SIGSEGV")
+        .containsPattern("(?m)^120: java.lang.OutOfMemoryError.*heap of 128 MiB")
+        .containsPattern("(?m)^170: java.lang.OutOfMemoryError.*heap of 128 MiB")
+        .containsPattern("(?m)^200: .*System.exit")
+        .containsPattern("(?m)^299: java.lang.IllegalStateException at Cases.misbehave")
+        .contains("right: 293");
+    String crash = lines.stream().filter(line -> line.startsWith("0: ")).findFirst().orElseThrow();
+    assertThat(Path.of(crash.replaceAll(".*its report is (.*log).*", "$1"))).isNotEmptyFile();
+  }
+
+  private static ProcessHandle childOf(JavaProcess program, String fault, int count) {
+    Supplier<List<String>> starts =
+        () -> program.lines().stream().filter(line -> line.contains(fault + " in ")).toList();
+    Awaitility.await().atMost(UpProcess.TIMEOUT).until(() -> starts.get().size() >= count);
+    return ProcessHandle.of(Long.parseLong(starts.get().getLast().replaceAll(".* ", "")))
+        .orElseThrow();
+  }
+
+  private static void awaitExit(ProcessHandle process) {
+    // An orphan stays listed if the init process of a container does not wait for it.
+    Awaitility.await()
+        .atMost(UpProcess.TIMEOUT)
+        .until(() -> !process.isAlive() || process.info().command().isEmpty());
+  }
+
+  private static ProcessHandle workerOf(UpProcess up) {
+    return ProcessHandle.of(up.nodes().getFirst().pid()).orElseThrow();
+  }
+
+  @Test
+  void badInputsFailAloneAndOtherTasksReturnWhatTheyReturnOnTheWorker() throws IOException {
+    try (var up = new UpProcess(directory, 1, TWO_CHILDREN);
+        var programs = new SubmittedPrograms(directory)) {
+      ProcessHandle worker = workerOf(up);
+
+      List<String> lines =
+          programs.run(0, "submit", "-Dcolour=red", program(), "bad-inputs", "features", "choices");
+      assertBadInputsFailAlone(lines);
+      assertThat(lines)
+          .containsSubsequence(FEATURES)
+          .contains("in a child: [false, true, false, [false], [true]]");
+
+      assertThat(
+              programs.run(
+                  0,
+                  "submit",
+                  "--isolate",
+                  "-Dcolour=red",
+                  program(),
+                  "features",
+                  "choices",
+                  "progress"))
+          .containsSubsequence(FEATURES)
+          .contains("in a child: [true, true, true, [true], [true]]", "progress: half");
+      assertThat(worker.isAlive()).isTrue();
+      worker.children().forEach(IsolationIT::awaitExit);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void childrenUseTheStoresWithTlsAndKeepToTheirLimits() throws IOException {
+    String ca = "" + directory.resolve("ca");
+    for (String command :
+        List.of(
+            "init",
+            "issue node-1 --host 127.0.0.1 --role node",
+            "issue dev --host 127.0.0.1 --role node --role deploy")) {
+      assertThat(CliResult.of(("ca " + command + " --dir " + ca).split(" ")).status()).isZero();
+    }
+    try (var _ =
+            new UpProcess(
+                directory,
+                1,
+                TWO_CHILDREN,
+                "--tls",
+                ca,
+                "--service",
+                "kvs",
+                "--service",
+                "log",
+                "--service",
+                "files");
+        var programs = new SubmittedPrograms(directory)) {
+      List<String> lines =
+          programs.run(
+              0,
+              "submit",
+              "--tls",
+              ca + "/dev",
+              "--isolate",
+              "-Dcolour=red",
+              program(),
+              "features",
+              "stores",
+              "limits",
+              "bad-inputs-once");
+
+      assertThat(lines)
+          .containsSubsequence(FEATURES)
+          .contains("stores: [5, 4, value, signed in, 1] 5", "caught: fallback");
+      assertThat(String.join("\n", lines))
+          .containsPattern("declared: 300, java.lang.OutOfMemoryError.*heap of 576 MiB")
+          .containsPattern("huge: .*rejected.*MiB to spare")
+          .containsPattern("object: .*cannot get the Cases.Pool of its worker");
+      assertBadInputsFailAlone(lines);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void hangingChildrenCanBeInspectedAndEndWithTheirTaskOrWorker() throws IOException {
+    try (var up = new UpProcess(directory, 1, "");
+        var programs = new SubmittedPrograms(directory)) {
+      JavaProcess program =
+          programs.start("submit", "-Dcancel=" + directory, program(), "fail", "pause", "spin");
+      ProcessHandle killed = childOf(program, "pausing", 1);
+      up.awaitOutput("stack", "in child JVM " + killed.pid(), "Cases$Convert", "Cases.misbehave");
+      up.awaitOutput("status", "child JVMs on node-1: ", killed.pid() + " (192 MiB, t-");
+      String failure = up.run("replay").out().lines().toList().get(1);
+      assertThat(programs.run(1, "replay", failure.substring(0, failure.indexOf(' '))))
+          .contains("java.lang.ArithmeticException: / by zero");
+
+      // A signal is not the fault of the task, which is therefore repeated.
+      killed.destroyForcibly();
+      ProcessHandle cancelled = childOf(program, "pausing", 2);
+      Files.createFile(directory.resolve("pause"));
+      program.awaitLine(
+          line -> line.endsWith("was cancelled by CALLER"), "the outcome", UpProcess.TIMEOUT);
+      awaitExit(cancelled);
+
+      ProcessHandle orphan = childOf(program, "spinning", 1);
+      workerOf(up).destroyForcibly();
+      awaitExit(orphan);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.cusinart.core.internal.isolation;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskContext;
+import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.Request;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The service of a worker that runs isolated tasks in other processes. Thread-safe. */
+public interface ChildJvms {
+
+  /** The shipped build of a task, with a test whether the worker has unloaded it. */
+  record Build(ClassLoader loader, BooleanSupplier unloaded) {}
+
+  /**
+   * The child JVM that runs a task.
+   *
+   * @param frames asks it for the stack of the task; blocks briefly
+   */
+  record Place(long pid, Supplier<List<String>> frames) {}
+
+  /** The attempt that a task belongs to. Thread-safe. */
+  interface Attempt {
+    /** Returns null if the task uses the worker's own classes. */
+    @Nullable Build build();
+
+    /** Returns the receiver of printed lines, which gets true with those of standard error. */
+    BiConsumer<Boolean, String> output();
+
+    /** Releases the slot of the attempt for a wait, or takes it back. Called by its thread. */
+    void setWaiting(boolean waiting);
+
+    /** Records that a child has taken the task. */
+    void onStarted(Place child);
+
+    /** Records the class that declares the computation, which must not be initialized here. */
+    void onDecoded(Class<?> type, String name);
+  }
+
+  /**
+   * Runs a single task in a child JVM, and returns its last reply. Blocks until the task has ended
+   * or the calling thread is interrupted.
+   *
+   * @param context receives the progress of the task
+   * @throws RuntimeFailure if the task has not started, and cannot start on this worker
+   */
+  Reply run(Request.RunTask task, TaskContext context, Attempt attempt);
+}
