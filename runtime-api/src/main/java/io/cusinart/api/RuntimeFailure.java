@@ -1,5 +1,6 @@
 package io.cusinart.api;
 
+import io.cusinart.api.internal.IsolatedComputation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -138,18 +139,21 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
     /** Creates a failure that names the nodes, in the order in which they died. */
     public NodesDied(List<NodeId> nodes) {
       super(
-          "%d nodes died while they had it (%s); %s is not risked; if a JVM has crashed, its report is hs_err_pid*.log in the working directory of the node"
+          "%d nodes died while they had it (%s); %s is not risked; if a JVM has crashed, its report is hs_err_pid*.log in the working directory of the node; %s"
               .formatted(
                   nodes.size(),
                   String.join(", ", nodes.stream().map(NodeId::value).toList()),
-                  nodes.size() > 2 ? "another" : "a third"));
+                  nodes.size() > 2 ? "another" : "a third",
+                  IsolatedComputation.ADVICE));
     }
 
     /** Creates the failure of a task that was filling the heap when these nodes died. */
     public static NodesDied outOfMemory(List<NodeId> nodes) {
       return new NodesDied(
-          "the task filled the heap, and %s ran out of memory; use less memory in the task or raise the heap of the workers with `up --heap` or -Xmx"
-              .formatted(String.join(" and ", nodes.stream().map(NodeId::value).toList())));
+          "the task filled the heap, and %s ran out of memory; use less memory in the task or raise the heap of the workers with `up --heap` or -Xmx; %s"
+              .formatted(
+                  String.join(" and ", nodes.stream().map(NodeId::value).toList()),
+                  IsolatedComputation.ADVICE));
     }
 
     /**

@@ -24,7 +24,7 @@ final class FatalErrorHandler implements Thread.UncaughtExceptionHandler {
     this.message =
         String.format(
                 Locale.ROOT,
-                "node %s exits after an OutOfMemoryError with a heap of %d MiB; raise the heap with `up --heap` or -Xmx, or use less memory%n",
+                "node %s exits after an OutOfMemoryError with a heap of %d MiB; raise the heap with `up --heap` or -Xmx, or use less memory; `submit --isolate` gives tasks heaps of their own%n",
                 node,
                 runtime.maxMemory() >> 20)
             .getBytes(StandardCharsets.UTF_8);

@@ -1,6 +1,7 @@
 package io.cusinart.core.execution;
 
 import com.sun.management.ThreadMXBean;
+import io.cusinart.api.internal.IsolatedComputation;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import java.lang.management.ManagementFactory;
@@ -220,7 +221,8 @@ final class HeapWatch {
     if (!suspects.equals(logged)) {
       logged = suspects;
       LOG.warn(
-          "The heap of [{}] MiB is filling up, probably because of one of the tasks {}; use less memory in a task or raise the heap with `up --heap` or -Xmx",
+          "The heap of [{}] MiB is filling up, probably because of one of the tasks {}; use less memory in a task or raise the heap with `up --heap` or -Xmx; "
+              + IsolatedComputation.ADVICE,
           maxBytes >> 20,
           suspects.stream().map(AttemptKey::task).limit(3).toList());
     }

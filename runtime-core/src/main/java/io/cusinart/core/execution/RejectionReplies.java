@@ -47,7 +47,7 @@ record RejectionReplies(
         task,
         Outcome.Reason.QUEUE_FULL,
         TimeUnit.SECONDS.toNanos(2),
-        "tasks have used up the file descriptors of node %s (ulimit -n); close what they open, and run `cusinart restart %s`"
+        "tasks have used up the file descriptors of node %s (ulimit -n); close what they open or use `submit --isolate`, and run `cusinart restart %s`"
             .formatted(node, node));
   }
 
@@ -107,7 +107,7 @@ record RejectionReplies(
               String.format(
                   Locale.ROOT,
                   "%d tasks ignore their cancellation on node %s, which is its limit"
-                      + " (cusinart.execution.max-stuck); fix them, and run `cusinart restart %s`",
+                      + " (cusinart.execution.max-stuck); fix them or use `submit --isolate`, and run `cusinart restart %s`",
                   pool.counts().stuck(),
                   node,
                   node));

@@ -1,6 +1,7 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.TaskId;
+import io.cusinart.api.internal.IsolatedComputation;
 import java.util.Optional;
 import java.util.Set;
 
@@ -17,7 +18,8 @@ public record SystemExitCall(TaskId task, String where) {
       Set.of(AttemptBody.class.getName(), BatchAttempt.class.getName());
 
   private static final String MESSAGE =
-      "the task called System.exit(…), which ends the node; return or throw an exception instead";
+      "the task called System.exit(…), which ends the node; return or throw an exception instead; "
+          + IsolatedComputation.ADVICE;
 
   /** Returns the error message for the submitter. */
   static String message() {

@@ -1,5 +1,6 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.api.internal.IsolatedComputation;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -209,11 +210,12 @@ final class WorkerRegistry {
   private void warnOfStuck(TaskAttempt attempt, StackTraceElement[] stack, int maxStuck) {
     LOG.warn(
         "Task [{}], a [{}], ignores its cancellation at [{}]: another thread replaces"
-            + " the one it keeps; [{}] of at most [{}] such tasks",
+            + " the one it keeps; [{}] of at most [{}] such tasks; {}",
         attempt.id(),
         attempt.computationName(),
         stack.length == 0 ? "no frame" : stack[0],
         stuck,
-        maxStuck);
+        maxStuck,
+        IsolatedComputation.ADVICE);
   }
 }

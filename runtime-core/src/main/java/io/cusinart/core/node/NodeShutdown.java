@@ -1,6 +1,7 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.NodeId;
+import io.cusinart.api.internal.IsolatedComputation;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.SystemExitCall;
 import io.cusinart.core.internal.exit.ExitSignal;
@@ -192,7 +193,8 @@ final class NodeShutdown {
         components().pools().map(pools -> pools.failExitingAttempts()).orElse(List.of());
     for (SystemExitCall call : calls) {
       LOG.error(
-          "Task [{}] of submitter [{}] called System.exit in [{}]: the task has failed, and node [{}] ends with its JVM",
+          "Task [{}] of submitter [{}] called System.exit in [{}]: the task has failed, and node [{}] ends with its JVM; "
+              + IsolatedComputation.ADVICE,
           call.task(),
           Long.toHexString(call.task().submitter()),
           call.where(),

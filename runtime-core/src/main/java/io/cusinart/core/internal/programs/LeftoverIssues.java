@@ -137,7 +137,9 @@ record LeftoverIssues(String node, LongFunction<String> names) {
   }
 
   private String withRemedy(String problem) {
-    return join(problem, "; fix the program, and run `cusinart restart %s`".formatted(node));
+    return join(
+        problem,
+        "; fix the program or use --isolate, and run `cusinart restart %s`".formatted(node));
   }
 
   private static String join(String problem, String remedy) {
