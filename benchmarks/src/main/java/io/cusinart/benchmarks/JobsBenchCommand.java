@@ -1,12 +1,15 @@
 package io.cusinart.benchmarks;
 
+import io.cusinart.benchmarks.engine.IsolationMeasurement;
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
 import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.harness.SlowLink;
+import io.cusinart.benchmarks.measure.Launcher;
 import io.cusinart.benchmarks.placement.JobSimulation;
 import io.cusinart.benchmarks.placement.SimulatedJob;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -41,15 +44,29 @@ final class JobsBenchCommand implements Callable<Integer> {
       description = "Simulates the scheduler with 10, 100 and 1,000 workers instead.")
   private boolean simulate;
 
+  @Option(
+      names = "--isolation",
+      description = "Compares jobs in child JVMs with the same jobs in their worker instead.")
+  private boolean isolation;
+
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    if (simulate) {
+    if (simulate || isolation) {
       if (spec.commandLine().getParseResult().matchedOptions().size() > 1) {
-        throw new IllegalArgumentException("--simulate takes no other option; leave them out");
+        throw new IllegalArgumentException(
+            (simulate ? "--simulate" : "--isolation") + " takes no other option; leave them out");
       }
-      printSimulation(spec.commandLine().getOut());
+      PrintWriter out = spec.commandLine().getOut();
+      if (simulate) {
+        printSimulation(out);
+      } else {
+        Machine.lines().forEach(out::println);
+        IsolationMeasurement.run(
+            new Launcher(Path.of(System.getProperty("bench.home", ".")).toAbsolutePath()),
+            out::println);
+      }
       return 0;
     }
     List<JobScenario> selected =
