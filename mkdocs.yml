@@ -48,6 +48,7 @@ nav:
           - docs/guide/computations.md
           - docs/guide/types.md
           - docs/guide/jobs.md
+          - docs/guide/isolation.md
           - docs/guide/placement.md
           - docs/guide/dataflow.md
           - docs/guide/reading-files.md
