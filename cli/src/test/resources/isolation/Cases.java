@@ -13,7 +13,7 @@ import io.cusinart.sharding.entity.*;
 
 /** The program of IsolationIT. Each argument names a case, which prints its results. */
 class Cases {
-  static final List<long[]> LEAK = new ArrayList<>();
+  static final List<long[]> LEAK = new LinkedList<>();
 
   interface Pool {}
 
@@ -104,6 +104,17 @@ class Cases {
         }
       }
       IO.println("right: " + right);
+    }
+  }
+
+  /** Leaves the heap full, with objects of several sizes. */
+  static void leaks(ExecutionEngine engine) {
+    DistributedComputation<Integer, Integer> leak = isolated((size, _) -> {
+      while (true) LEAK.add(new long[size * size % 70]);
+    });
+    var options = Options.DEFAULT.withTimeout(Duration.ofMinutes(1));
+    try (var all = engine.stream(withCost(ComputationCost.UNKNOWN.withMemoryBytes(1), leak), range(12), options)) {
+      IO.println("leaks: " + all.filter(each -> failureOf(each::orThrow).contains("OutOfMemoryError")).count());
     }
   }
 
@@ -219,6 +230,7 @@ class Cases {
         switch (each) {
           case "bad-inputs" -> badInputs(engine, Options.DEFAULT.delivery());
           case "bad-inputs-once" -> badInputs(engine, Delivery.atMostOnce());
+          case "leaks" -> leaks(engine);
           case "features" -> features(engine);
           case "stores" -> stores(client);
           case "choices" -> choices(engine);

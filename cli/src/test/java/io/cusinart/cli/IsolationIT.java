@@ -159,6 +159,15 @@ final class IsolationIT {
 
   @Test
   @Tag("long")
+  void aChildWhoseHeapStaysFullFailsItsInput() throws IOException {
+    try (var _ = new UpProcess(directory, 1, "isolation.heap = '128 MiB'");
+        var programs = new SubmittedPrograms(directory)) {
+      assertThat(programs.run(0, "submit", program(), "leaks")).contains("leaks: 12");
+    }
+  }
+
+  @Test
+  @Tag("long")
   void hangingChildrenCanBeInspectedAndEndWithTheirTaskOrWorker() throws IOException {
     try (var up = new UpProcess(directory, 1, "");
         var programs = new SubmittedPrograms(directory)) {

@@ -34,7 +34,7 @@ record ChildExit(Class<? extends Error> type, String text, boolean external) {
 
   /** Describes an exit status and the crash report, if there is one. */
   static ChildExit of(int status, long heapBytes, Optional<Path> report) {
-    if (status == ChildMain.OUT_OF_MEMORY) {
+    if (status == ChildErrorHandler.OUT_OF_MEMORY) {
       return new ChildExit(OutOfMemoryError.class, "Java heap space" + adviceOn(heapBytes), false);
     }
     String signal = SIGNALS.get(status - SIGNAL_BASE);

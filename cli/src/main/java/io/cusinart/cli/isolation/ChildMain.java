@@ -46,9 +46,6 @@ import org.slf4j.LoggerFactory;
  * ends when the link does, which includes the death of the worker.
  */
 public final class ChildMain implements TaskScopes, TaskScope.Output {
-  /** The status with which the child ends if one of its other threads finds the heap full. */
-  static final int OUT_OF_MEMORY = 79;
-
   /** The worker decides how many tasks run, so the pool must not make one wait. */
   private static final int MAX_THREADS = 1_024;
 
@@ -97,14 +94,7 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
     CommonPoolThreads.install();
     TaskStreams.install();
     LoggerFactory.getILoggerFactory();
-    Runtime runtime = Runtime.getRuntime();
-    Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> {
-      if (thrown instanceof OutOfMemoryError) {
-        runtime.halt(OUT_OF_MEMORY);
-      }
-      System.err.print("Exception in thread \"" + thread.getName() + "\" ");
-      thrown.printStackTrace();
-    });
+    Thread.setDefaultUncaughtExceptionHandler(new ChildErrorHandler());
     var child = new ChildMain(link, setup);
     Thread watch =
         Thread.ofPlatform().daemon().name("cusinart-child-waits").start(child::reportWaits);

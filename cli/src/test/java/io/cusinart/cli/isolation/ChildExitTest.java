@@ -43,7 +43,7 @@ final class ChildExitTest {
   void onlyATaskThatHasNotEndedItsChildIsRepeated() {
     assertThat(isRepeated(3, false)).isFalse();
     assertThat(isRepeated(134, false)).isFalse();
-    assertThat(isRepeated(ChildMain.OUT_OF_MEMORY, false)).isFalse();
+    assertThat(isRepeated(ChildErrorHandler.OUT_OF_MEMORY, false)).isFalse();
     assertThat(isRepeated(137, false)).isTrue();
     assertThat(isRepeated(3, true)).isTrue();
   }
