@@ -250,7 +250,7 @@ final class WorkerPoolLimitsTest {
     assertThat(rejection.reason()).isEqualTo(Outcome.Reason.QUEUE_FULL);
     assertThat(rejection.detail())
         .isEqualTo(
-            "2 tasks ignore their cancellation on node a, which is its limit (cusinart.execution.max-stuck); fix them, and run `cusinart restart a`");
+            "2 tasks ignore their cancellation on node a, which is its limit (cusinart.execution.max-stuck); fix them or use `submit --isolate`, and run `cusinart restart a`");
     gate.release();
     await("room").until(() -> pools.offer(order(9).computing(new Size()), replies::add).isEmpty());
     awaitCompletion(9);
