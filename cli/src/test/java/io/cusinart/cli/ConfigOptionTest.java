@@ -55,6 +55,16 @@ final class ConfigOptionTest extends CommandFixture {
   }
 
   @Test
+  void upChecksTheSettingsOfIsolationWithoutStartingNodes() throws IOException {
+    Path data = directory.resolve("data");
+    String file = file("[isolation]\nheap = '1 MiB'\n");
+
+    assertThat(run("up", "--nodes", "2", "--dir", "" + data, "--config", file)).isEqualTo(2);
+    assertThat(err).contains("cluster.toml:2: isolation.heap must be 0 or at least 64 MiB");
+    assertThat(data).doesNotExist();
+  }
+
+  @Test
   void upChecksServicesAndTheirSettingsWithoutStartingNodes() throws IOException {
     Path data = directory.resolve("data");
     assertThat(run("up", "--nodes", "2", "--dir", "" + data, "--service", "kv")).isEqualTo(2);

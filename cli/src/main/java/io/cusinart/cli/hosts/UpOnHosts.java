@@ -1,5 +1,6 @@
 package io.cusinart.cli.hosts;
 
+import io.cusinart.cli.isolation.IsolationSettings;
 import io.cusinart.cli.options.ConfigOption;
 import io.cusinart.cli.options.LibOption;
 import io.cusinart.cli.options.ServiceOption;
@@ -143,6 +144,7 @@ public record UpOnHosts(
               .plusServices(toml.of(all -> PluginCatalog.enabledBy(PluginOptions.DEFAULT, all)));
     }
     var _ = services.check(config);
+    var _ = config.readWith(IsolationSettings::from);
     return configured.plusServices(services.enabled(config));
   }
 

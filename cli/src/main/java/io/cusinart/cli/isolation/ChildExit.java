@@ -85,7 +85,7 @@ record ChildExit(Class<? extends Error> type, String text, boolean external) {
 
   private static String adviceOn(long heapBytes) {
     return "; the child JVM has a heap of %s MiB; use less memory, or declare more with ComputationCost.withMemoryBytes or %s"
-        .formatted(heapBytes >> 20, ChildJvmPlugin.HEAP);
+        .formatted(heapBytes >> 20, IsolationSettings.HEAP);
   }
 
   /** Returns the last reply of a task, which is repeated if something else has ended the child. */

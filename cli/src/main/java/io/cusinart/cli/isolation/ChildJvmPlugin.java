@@ -16,15 +16,11 @@ import java.util.function.Supplier;
 
 /** Gives a worker of the {@code cusinart} command its {@link ChildJvms}. Thread-safe. */
 public final class ChildJvmPlugin implements NodePlugin {
-  static final String HEAP = "cusinart.isolation.heap";
-  private static final String MAX_CHILDREN = "cusinart.isolation.max-children";
-  private static final int MOST_CHILDREN = 1_024;
   private static final RecordCodec<ChildReport> CODEC = RecordCodec.of(ChildReport.class);
 
   private final NodeSettings worker;
   private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
-  private final int maxChildren;
-  private final long heapBytes;
+  private final IsolationSettings settings;
 
   /**
    * Creates the plugin of a worker, whose classes the context class loader has.
@@ -33,16 +29,7 @@ public final class ChildJvmPlugin implements NodePlugin {
    */
   public ChildJvmPlugin(NodeSettings worker, Config config) {
     this.worker = worker;
-    this.maxChildren = config.getInt(MAX_CHILDREN);
-    this.heapBytes = config.getBytes(HEAP);
-    if (maxChildren < 0 || maxChildren > MOST_CHILDREN) {
-      throw new IllegalArgumentException(
-          "%s must be 0 to %s but is %s".formatted(MAX_CHILDREN, MOST_CHILDREN, maxChildren));
-    }
-    if (heapBytes != 0 && heapBytes < ChildMemory.MIN_HEAP_BYTES) {
-      throw new IllegalArgumentException(
-          "%s must be 0 or at least 64 MiB but is %s bytes".formatted(HEAP, heapBytes));
-    }
+    this.settings = IsolationSettings.from(config);
   }
 
   @Override
@@ -53,7 +40,13 @@ public final class ChildJvmPlugin implements NodePlugin {
   @Override
   public void start(KernelServices node) {
     var commands = new ChildCommandLine(worker, node, loader);
-    var pool = new ChildPool(node, worker.kernel().execution(), commands, maxChildren, heapBytes);
+    var pool =
+        new ChildPool(
+            node,
+            worker.kernel().execution(),
+            commands,
+            settings.maxChildren(),
+            settings.heapBytes());
     var _ = node.provide(ChildJvms.class, pool);
     Supplier<ChildReport> own = () -> new ChildReport(worker.name().value(), pool.describe());
     PeerClient<ChildReport, ChildReport> peers =

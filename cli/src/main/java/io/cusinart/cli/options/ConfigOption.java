@@ -14,6 +14,7 @@ import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.kvs.KvsSettings;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
@@ -88,6 +89,13 @@ public final class ConfigOption {
                 return true;
               });
     }
+  }
+
+  /**
+   * Returns what a reader makes of the settings, and reports an error with its line in the file.
+   */
+  public <T> T readWith(Function<Config, T> reader) {
+    return file == null ? reader.apply(values()) : read(file).of(reader);
   }
 
   /** Returns the settings of that node's self-healing. */

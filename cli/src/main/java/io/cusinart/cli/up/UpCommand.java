@@ -2,6 +2,7 @@ package io.cusinart.cli.up;
 
 import io.cusinart.cli.hosts.HostOptions;
 import io.cusinart.cli.hosts.UpOnHosts;
+import io.cusinart.cli.isolation.IsolationSettings;
 import io.cusinart.cli.options.ConfigOption;
 import io.cusinart.cli.options.LibOption;
 import io.cusinart.cli.options.ServiceOption;
@@ -161,6 +162,7 @@ public final class UpCommand implements Callable<Integer> {
     // Validates the file once, before any node starts; each node would fail on it again and again.
     Optional<SharedConfig> shared = config.shared();
     var _ = services.check(config);
+    var _ = config.readWith(IsolationSettings::from);
     int size = shared.map(SharedConfig::size).filter(configured -> configured > 0).orElse(count);
     var jvmArgs =
         new ArrayList<>(
