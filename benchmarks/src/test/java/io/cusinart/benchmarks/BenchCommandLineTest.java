@@ -86,6 +86,12 @@ final class BenchCommandLineTest {
   }
 
   @Test
+  void scenariosThatEndTheSameWorkerAreRefused() {
+    assertThat(run("jobs", "--scenarios", "gone,kill")).isEqualTo(2);
+    assertThat(err.toString()).hasLineCount(1).contains("cannot have gone with restart or kill");
+  }
+
+  @Test
   void scaleOptionsOutOfRangeAreRefused() {
     assertThat(run("scale", "--sizes", "12,3")).isEqualTo(2);
     assertThat(run("scale", "--only", "ignite")).isEqualTo(2);

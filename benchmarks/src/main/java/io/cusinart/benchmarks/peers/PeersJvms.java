@@ -89,9 +89,7 @@ final class PeersJvms implements AutoCloseable {
       String number = Integer.toString(i);
       JavaCommand command =
           commandOf("worker-" + i, false, own -> List.of("worker", number, ports, own));
-      boolean supervised =
-          i == JobScenario.WORKERS && plan.scenarios().contains(JobScenario.RESTART);
-      members.add(supervised ? startSupervised(command) : jvms.start(command));
+      members.add(i == JobScenario.WORKERS ? startLastWorker(command) : jvms.start(command));
     }
     return start(
         "driver",
@@ -104,6 +102,15 @@ final class PeersJvms implements AutoCloseable {
                 join(plan.scenarios()),
                 Long.toString(plan.length().toNanos()),
                 join(free.subList(nodes, free.size()))));
+  }
+
+  private JavaProcess startLastWorker(JavaCommand command) {
+    if (plan.scenarios().contains(JobScenario.GONE)) {
+      return jvms.start(command.plusJvmArgs("-D" + SupervisorRole.PROPERTY));
+    }
+    return plan.scenarios().contains(JobScenario.RESTART)
+        ? startSupervised(command)
+        : jvms.start(command);
   }
 
   /** Restarts a worker once, so that a later scenario kills one without a supervisor. */

@@ -78,7 +78,7 @@ final class JobMeasurement {
     switch (scenario) {
       case JOIN -> addWorkers(jobs.getFirst());
       case RESTART -> killAndAwaitRestart();
-      case KILL -> killWorker();
+      case GONE, KILL -> killWorker();
       case NOOP -> submitNoOps();
       default -> {}
     }
