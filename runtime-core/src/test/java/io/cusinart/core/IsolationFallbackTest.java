@@ -6,10 +6,12 @@ import io.cusinart.api.ComputationCost;
 import io.cusinart.api.DistributedComputation;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Isolated tasks on workers without child JVMs. {@code IsolationIT} covers the others. */
+@Tag("cluster")
 final class IsolationFallbackTest {
   @RegisterExtension final LogRecorder log = new LogRecorder("io.cusinart.core.internal.programs");
 
