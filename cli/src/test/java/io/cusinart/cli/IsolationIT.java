@@ -74,7 +74,7 @@ final class IsolationIT {
   }
 
   private static ProcessHandle workerOf(UpProcess up) {
-    return ProcessHandle.of(up.nodes().getFirst().pid()).orElseThrow();
+    return ProcessHandle.of(Objects.requireNonNull(up.nodes().getFirst().pid())).orElseThrow();
   }
 
   @Test
