@@ -187,18 +187,19 @@ final class ChannelFaultsIT {
   void tasksOfANodeThatIsSilentForTenSecondsCompleteElsewhere() throws Exception {
     try (ChannelScenario scenario = scenario()) {
       long victim = scenario.incarnation(RELAYED);
+      scenario.awaitMoreOn(victim, 20);
       int moved = scenario.load().movedFrom(victim);
       long dropped = scenario.engine().droppedAnswers();
       long pausedNanos = System.nanoTime();
       cluster.workers().pause(RELAYED);
       try {
         scenario.await("it is suspected", () -> scenario.stateOf(victim) != NodeState.UP);
-        scenario.await(
-            "its jobs are completed elsewhere",
-            () -> scenario.load().movedFrom(victim) >= moved + 5);
+        int out = scenario.load().given();
+        scenario.await("all that was out is completed", () -> scenario.load().open(out).isEmpty());
+        assertThat(scenario.load().movedFrom(victim)).as("jobs moved").isGreaterThan(moved);
         System.out.printf(
-            "A silent node's first jobs were completed elsewhere after %d ms%n",
-            ChannelScenario.millisSince(pausedNanos));
+            "A silent node's %d jobs were completed elsewhere after %d ms%n",
+            scenario.load().movedFrom(victim) - moved, ChannelScenario.millisSince(pausedNanos));
         scenario.await(
             "the pause is over",
             () -> ChannelScenario.millisSince(pausedNanos) >= PAUSE.toMillis());
