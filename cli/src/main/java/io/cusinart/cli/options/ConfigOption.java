@@ -79,16 +79,11 @@ public final class ConfigOption {
 
   /** Validates the settings of a plugin, and reports an error with its line in the file. */
   public void check(NodePlugin plugin) {
-    if (file == null) {
-      plugin.checkSettings(values());
-    } else {
-      boolean _ =
-          read(file)
-              .of(all -> {
-                plugin.checkSettings(all);
-                return true;
-              });
-    }
+    boolean _ =
+        readWith(all -> {
+          plugin.checkSettings(all);
+          return true;
+        });
   }
 
   /**
