@@ -96,4 +96,12 @@ public final class RunningAttempt {
         .findFirst()
         .flatMap(input -> attempt.body().snapshot(task, input));
   }
+
+  /** Returns the element that runs now, or ran last; the attempt's id if it is no batch. */
+  public TaskId currentTask() {
+    Request.Elements elements = request().elements();
+    return elements == null
+        ? attempt.id()
+        : Request.Elements.idOf(attempt.id(), elements.indexOf(attempt.cursor().started() - 1));
+  }
 }
