@@ -20,8 +20,19 @@ sealed interface Partition {
         : new Plain(index, source);
   }
 
+  private static String describe(int index, Object source) {
+    return source instanceof Pack(List<Partition> packed)
+        ? "partitions " + index + " to " + packed.getLast().index()
+        : "partition " + index;
+  }
+
   /** A partition without a place, unless its source holds results of other tasks. */
-  record Plain(int index, Object source) implements Partition {}
+  record Plain(int index, Object source) implements Partition {
+    @Override
+    public String toString() {
+      return describe(index, source);
+    }
+  }
 
   /** A partition whose data lies on certain nodes. */
   record Located(int index, Target.Located source) implements Partition, Target.Located {
@@ -33,6 +44,11 @@ sealed interface Partition {
     @Override
     public long bytes() {
       return source.bytes();
+    }
+
+    @Override
+    public String toString() {
+      return describe(index, source);
     }
   }
 }

@@ -8,6 +8,7 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.ComputationCopier;
 import io.cusinart.api.internal.ComputationCopier.Lease;
 import io.cusinart.api.internal.Concatenation;
+import io.cusinart.api.internal.Partitioned;
 import io.cusinart.api.internal.Recomputable;
 import io.cusinart.dataflow.Dataset.PartitionFunction;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param steps a flat list, because the depth of an encoded value is limited
  * @param sink turns the last stream into the result
  */
+@Partitioned
 @Recomputable
 record Stage<R>(
     String computationName,

@@ -49,6 +49,7 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
   private Optional<JobProgress> progress = Optional.empty();
   private Optional<SharedHandle<?>> handle = Optional.empty();
   private Optional<ResultHeapGuard> guard = Optional.empty();
+  private InputLabels labels = InputLabels.NONE;
   private long nextIndex;
 
   /** Keeps the shared results in the computation for the inputs that are not read yet. */
@@ -85,6 +86,7 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
     progress =
         startProgress(
             services.reporter(), submitter.parent != null, work.computation(), total, options);
+    labels = InputLabels.of(services, progress.isPresent(), work.computation(), options);
     Payload sent = work.encoded();
     if (sent.size() > MAX_INLINE_BYTES) {
       if (total < 0 || total > 1) {
@@ -108,8 +110,12 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
     if (nested && options.name().isEmpty() && !options.progressBar()) {
       return Optional.empty();
     }
-    String name = options.name().orElseGet(() -> TaskEncoder.displayNameOf(computation));
-    return Optional.of(reporter.start(name, total, options.progressBar()));
+    return Optional.of(reporter.start(nameOf(computation, options), total, options.progressBar()));
+  }
+
+  /** Returns the name under which a job is listed. */
+  static String nameOf(DistributedComputation<?, ?> computation, JobOptions options) {
+    return options.name().orElseGet(() -> TaskEncoder.displayNameOf(computation));
   }
 
   @Override
@@ -142,7 +148,7 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
           }
           sink.accept(shaped);
         };
-    Origin latest = submitter.engine().submitters.withLatestBuild(origin);
+    Origin latest = labels.addTo(submitter.engine().submitters.withLatestBuild(origin), firstIndex);
     if (task.isBatch() && work.options().retryFailures()) {
       Origin base = Objects.requireNonNullElse(latest, Origin.NONE);
       latest = base.withHeaders(IndependenceHeader.addTo(base.headers()));

@@ -80,11 +80,13 @@ final class ResultSubmitter {
     Origin origin = captureOrigin(computation);
     var group = new TaskGroup(TaskGroup.Kind.MAP);
     var job = new SharedJob(engine.services().reporter(), computation, inputs.size(), options);
+    InputLabels labels = InputLabels.of(engine.services(), job.isListed(), computation, options);
     var results = new ArrayList<SharedResult<O>>(inputs.size());
     try {
       for (I input : inputs) {
         EncodedTask task = engine.encoder.encode(sharing, encoded, input, options.tasks());
-        Origin latest = engine.submitters.withLatestBuild(origin);
+        Origin latest =
+            labels.addTo(engine.submitters.withLatestBuild(origin), results.size(), input);
         results.add(
             submit(task.withOrigin(latest), LocatedInputs.holdersOf(input), group, results.size()));
         var _ = results.getLast().task().outcome().thenAccept(job::count);

@@ -32,6 +32,11 @@ final class SharedJob {
     }
   }
 
+  /** Tests if the job is in the list of jobs. */
+  boolean isListed() {
+    return progress.isPresent();
+  }
+
   /** Counts an outcome. The first one without a result ends the job. */
   void count(Outcome<?> outcome) {
     if (outcome instanceof Outcome.Cancelled<?> cancelled

@@ -2,6 +2,7 @@ package io.cusinart.core.engine;
 
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskScope;
+import io.cusinart.core.internal.context.ContextHeaders;
 import io.cusinart.core.internal.context.IsolationHeaders;
 import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.protocol.Origin;
@@ -47,7 +48,12 @@ public final class Submitters {
 
   /** Has all further tasks of the program run in child JVMs. */
   public void isolateAll() {
-    programHeaders = IsolationHeaders.OF_PROGRAM;
+    addProgramHeaders(IsolationHeaders.OF_PROGRAM);
+  }
+
+  /** Adds headers to all further tasks of the program. Must be called while the node starts. */
+  public void addProgramHeaders(Map<String, String> headers) {
+    programHeaders = ContextHeaders.merge(programHeaders, headers);
   }
 
   /** Gives the program's further tasks, also those of running jobs, a build with more classes. */

@@ -115,11 +115,16 @@ final class BatchAttempt {
   private Reply runAll() {
     try {
       BatchCursor cursor = attempt.cursor();
+      long startNanos = sentNanos;
       for (int position = 0; cursor.start(position); position++) {
-        if (!moveToNext() || !runOne(position)) {
+        boolean ran = moveToNext() && runOne(position);
+        long endNanos = attempt.context().clock().getAsLong();
+        cursor.recordTime(position, endNanos - startNanos);
+        if (!ran) {
           return new Reply.GivenUp(task.key(), true);
         }
-        sendIfDue();
+        sendIfDue(endNanos);
+        startNanos = sentNanos - endNanos > 0 ? sentNanos : endNanos;
       }
     } catch (RuntimeFailure.Invalid damaged) {
       sendAll();
@@ -226,8 +231,8 @@ final class BatchAttempt {
     flawBytes += bytes;
   }
 
-  private void sendIfDue() {
-    if (attempt.context().clock().getAsLong() - sentNanos >= SEND_INTERVAL_NANOS) {
+  private void sendIfDue(long nowNanos) {
+    if (nowNanos - sentNanos >= SEND_INTERVAL_NANOS) {
       sendAll();
     }
   }

@@ -1,5 +1,6 @@
 package io.cusinart.core.execution;
 
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -8,9 +9,13 @@ import org.jspecify.annotations.Nullable;
  * recalled. The first element is never recalled from a running batch. Thread-safe.
  */
 final class BatchCursor {
+  /** The duration of the element at a position. */
+  record Timed(int position, long nanos) {}
+
   private int started = 1;
   private int limit;
   private @Nullable Runnable recallListener;
+  private volatile @Nullable Timed slowest;
 
   BatchCursor(int elements) {
     this.limit = elements;
@@ -52,5 +57,18 @@ final class BatchCursor {
     if (recallListener != null) {
       Thread.startVirtualThread(recallListener);
     }
+  }
+
+  /** Records the duration of an element. Only the thread of the batch may call this. */
+  void recordTime(int position, long nanos) {
+    Timed before = slowest;
+    if (before == null || nanos > before.nanos()) {
+      slowest = new Timed(position, nanos);
+    }
+  }
+
+  /** Returns the slowest element that has ended, if one has. */
+  Optional<Timed> slowest() {
+    return Optional.ofNullable(slowest);
   }
 }

@@ -116,7 +116,12 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
       for (; attempt.cursor().start(position) && inputs.next(); position++) {
         var element = new ElementContext(attempt, elements.indexOf(position));
         attempt.cursor().setRecallListener(element::sendProgress);
+        long startNanos = System.nanoTime();
         Reply reply = runOne(children, element, inputs.encoded());
+        long endNanos = System.nanoTime();
+        // The run time of the attempt excludes the wait for its first child.
+        long nanos = Math.min(endNanos - startNanos, endNanos - attempt.startedNanos());
+        attempt.cursor().recordTime(position, nanos);
         Reply.Results results = resultsOf(reply, position);
         if (results == null) {
           return reply instanceof Reply.GivenUp ? new Reply.GivenUp(task.key(), true) : reply;

@@ -104,4 +104,27 @@ public final class RunningAttempt {
         ? attempt.id()
         : Request.Elements.idOf(attempt.id(), elements.indexOf(attempt.cursor().started() - 1));
   }
+
+  /** An element of a batch, and its duration. */
+  public record Element(TaskId task, long nanos) {}
+
+  /** Returns the slowest element that has ended; empty if none has, or if this is no batch. */
+  public Optional<Element> slowestElement() {
+    Request.Elements elements = request().elements();
+    if (elements == null) {
+      return Optional.empty();
+    }
+    return attempt
+        .cursor()
+        .slowest()
+        .map(each ->
+            new Element(
+                Request.Elements.idOf(attempt.id(), elements.indexOf(each.position())),
+                each.nanos()));
+  }
+
+  /** Returns the number of inputs that have started, which excludes recalled ones. */
+  public int startedInputs() {
+    return request().elements() == null ? 1 : attempt.cursor().started();
+  }
 }

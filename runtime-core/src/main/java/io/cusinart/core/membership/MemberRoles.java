@@ -38,6 +38,9 @@ public final class MemberRoles {
   /** Role of members that know isolated tasks, whose headers earlier releases ignore. */
   public static final String ISOLATION = "cusinart-isolation";
 
+  /** Role of members that know the header with the job and the input of a task. */
+  public static final String JOB_INPUTS = "cusinart-job-inputs";
+
   /** Role of members that support the second version of replicated state. */
   public static final String STATE_2 = "cusinart-state-2";
 

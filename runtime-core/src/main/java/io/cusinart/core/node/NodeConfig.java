@@ -110,6 +110,7 @@ final class NodeConfig {
     roles.add(MemberRoles.STATE_2);
     roles.add(MemberRoles.UTC_RESULTS);
     roles.add(MemberRoles.ISOLATION);
+    roles.add(MemberRoles.JOB_INPUTS);
     if (settings.kernel().transport().enabled()) {
       roles.add(MemberRoles.HEALTH_CALLS);
       roles.add(profile(settings).toRole());

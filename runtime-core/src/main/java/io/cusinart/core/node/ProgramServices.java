@@ -11,6 +11,7 @@ import io.cusinart.core.internal.code.BuildSelector;
 import io.cusinart.core.internal.code.ClassPath;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.internal.context.Propagators;
+import io.cusinart.core.internal.context.TimedRun;
 import io.cusinart.core.internal.exceptions.ListedExceptions;
 import io.cusinart.core.internal.history.TimelineCommand;
 import io.cusinart.core.internal.history.TraceService;
@@ -57,6 +58,7 @@ final class ProgramServices {
     if (config.getBoolean(CodeSettings.ISOLATE_ALL)) {
       submitters.isolateAll();
     }
+    submitters.addProgramHeaders(TimedRun.headersOf(config));
     this.classPath = ClassPath.of(ProgramClassLoader.of(loader), settings.host());
     this.shipping = settings.worker() && CodeSettings.from(config).shipping();
     // With TLS, only the role deploy may ship code, but this codec reads the bytes of all members.

@@ -3,11 +3,13 @@ package io.cusinart.core.submission;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.Options;
 import io.cusinart.core.internal.context.IsolationHeaders;
+import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.Payload;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,8 +112,16 @@ public record EncodedTask(
             cost,
             options,
             indexes.length,
-            origin)
+            indexes.length == 0 ? origin : originFrom(indexes[0]))
         : this;
+  }
+
+  /** Returns the origin of a batch that begins with this element. */
+  private @Nullable Origin originFrom(int element) {
+    Origin whole = Objects.requireNonNullElse(origin, Origin.NONE);
+    return JobInput.in(whole.headers())
+        .map(first -> whole.withHeaders(first.plus(element).addTo(whole.headers())))
+        .orElse(origin);
   }
 
   /** Returns whether the task depends on shared results. */

@@ -23,6 +23,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -293,5 +294,15 @@ final class BatchAttemptTest {
 
     assertThat(replies).hasSize(1);
     assertThat(finished().count()).isEqualTo(1_024);
+  }
+
+  @Test
+  void theSlowestElementIsKnownAfterwards() {
+    run(new Scripted(), List.of("quick", "quick", "slow", "throw", "quick"));
+
+    var ended = new RunningAttempt(Objects.requireNonNull(current));
+    assertThat(ended.slowestElement())
+        .contains(new RunningAttempt.Element(Request.Elements.idOf(current.id(), 2), 6_000_000));
+    assertThat(ended.startedInputs()).isEqualTo(5);
   }
 }

@@ -36,20 +36,20 @@ public final class ContextHeaders {
   public static Map<String, String> inherited(Map<String, String> headers) {
     return IsolationHeaders.inherited(
         TimeFormatHeader.removeFrom(
-            IndependenceHeader.removeFrom(ActorHeader.removeFrom(headers))));
+            IndependenceHeader.removeFrom(ActorHeader.removeFrom(JobInput.removeFrom(headers)))));
   }
 
   /** Returns the headers of the propagators, without those of the runtime. */
   public static Map<String, String> ofPropagators(Map<String, String> headers) {
     return IsolationHeaders.removeFrom(
-        StateHeader.removeFrom(AncestorKeys.removeFrom(inherited(headers))));
+        StateHeader.removeFrom(AncestorKeys.removeFrom(TimedRun.removeFrom(inherited(headers)))));
   }
 
   /**
    * Returns an unmodifiable map of the headers of both maps, in which the added ones take
    * precedence. A header without a name or value is omitted, since an MDC may contain nulls.
    */
-  static Map<String, String> merge(Map<String, String> present, Map<String, String> added) {
+  public static Map<String, String> merge(Map<String, String> present, Map<String, String> added) {
     var merged = new HashMap<>(present);
     added.forEach((name, value) -> {
       if (name != null && value != null) {

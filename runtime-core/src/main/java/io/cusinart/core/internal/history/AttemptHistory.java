@@ -1,31 +1,38 @@
 package io.cusinart.core.internal.history;
 
 import io.cusinart.core.execution.RunningAttempt;
+import io.cusinart.core.internal.context.TimedRun;
 import io.cusinart.core.internal.history.TimelinePage.State;
 import io.cusinart.core.protocol.Reply;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /**
  * A sample of the attempts that a worker has run. Thread-safe.
  *
- * <p>Short attempts, long attempts, and those that failed or repeat an earlier one are sampled
- * separately, so that many attempts of one kind do not hide the others.
+ * <p>Attempts of different lengths, and those that failed or repeat an earlier one, are sampled
+ * separately, so that many attempts of one kind do not hide the others, such as a straggler.
  */
 public final class AttemptHistory {
   static final int CAPACITY = 4_096;
   static final int BURST = 200;
   static final int PER_SECOND = 50;
   private static final long LONG_NANOS = 50_000_000;
+
+  /** The number of classes of length. Each begins at four times the length of the one before. */
+  private static final int LENGTHS = 8;
+
   private static final long SECOND_NANOS = 1_000_000_000;
   private static final long SAMPLED_NOTICE_NANOS = 3 * SECOND_NANOS;
 
   private final String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
-  private final RateSampler shortAttempts;
-  private final RateSampler longAttempts;
+  private final TimedRuns runs = new TimedRuns();
+  private final List<RateSampler> byLength;
   private final RateSampler exceptionalAttempts;
   private volatile long skippedNanos;
 
@@ -35,8 +42,8 @@ public final class AttemptHistory {
 
   /** Creates an empty history. */
   public AttemptHistory(long nowNanos) {
-    shortAttempts = new RateSampler(PER_SECOND, BURST, nowNanos);
-    longAttempts = new RateSampler(PER_SECOND, BURST, nowNanos);
+    byLength =
+        Stream.generate(() -> new RateSampler(PER_SECOND, BURST, nowNanos)).limit(LENGTHS).toList();
     exceptionalAttempts = new RateSampler(PER_SECOND, BURST, nowNanos);
     skippedNanos = nowNanos - SAMPLED_NOTICE_NANOS;
   }
@@ -47,6 +54,15 @@ public final class AttemptHistory {
         || reply instanceof Reply.Foreign
         || reply instanceof Reply.Recalled) {
       return false; // The computation was never called.
+    }
+    Optional<String> run = TimedRun.in(attempt.request().originOrNone().headers());
+    if (run.isPresent()) {
+      runs.record(
+          run.get(),
+          NotableInput.ofEnded(attempt, nowNanos),
+          AttemptRecord.nameOf(attempt),
+          attempt.startedInputs(),
+          nowNanos - attempt.startedNanos());
     }
     State state = stateOf(attempt, reply);
     boolean exceptional =
@@ -70,13 +86,30 @@ public final class AttemptHistory {
   }
 
   boolean admit(boolean exceptional, long ranNanos, long nowNanos) {
-    RateSampler ordinary = ranNanos < LONG_NANOS ? shortAttempts : longAttempts;
-    boolean admitted = (exceptional ? exceptionalAttempts : ordinary).admit(nowNanos);
+    int length = lengthOf(ranNanos);
+    boolean admitted =
+        exceptional
+            ? exceptionalAttempts.admit(nowNanos)
+                || (length > 0 && byLength.get(length).admit(nowNanos))
+            : byLength.get(length).admit(nowNanos);
     // Writes at most once a second, because all task threads read this field.
     if (!admitted && nowNanos - skippedNanos > SECOND_NANOS) {
       skippedNanos = nowNanos;
     }
     return admitted;
+  }
+
+  private static int lengthOf(long ranNanos) {
+    int length = 0;
+    for (long from = LONG_NANOS; ranNanos >= from && length < LENGTHS - 1; from *= 4) {
+      length++;
+    }
+    return length;
+  }
+
+  /** Returns the times of the run with this id. */
+  RunTimes timesOf(String run) {
+    return runs.find(run);
   }
 
   synchronized void add(AttemptRecord ended) {

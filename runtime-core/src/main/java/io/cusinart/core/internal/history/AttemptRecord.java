@@ -17,7 +17,8 @@ record AttemptRecord(
     long startNanos,
     long endNanos,
     TimelinePage.State state,
-    Optional<RunningAttempt.Failure> failure) {
+    Optional<RunningAttempt.Failure> failure,
+    NotableInput input) {
 
   private static final int MAX_NAME_CHARS = 200;
 
@@ -37,10 +38,13 @@ record AttemptRecord(
         attempt.startedNanos(),
         nowNanos,
         state,
-        attempt.firstFailure());
+        attempt.firstFailure(),
+        state == TimelinePage.State.RUNNING
+            ? NotableInput.ofRunning(attempt)
+            : NotableInput.ofEnded(attempt, nowNanos));
   }
 
-  private static String nameOf(RunningAttempt attempt) {
+  static String nameOf(RunningAttempt attempt) {
     String name =
         attempt
             .declaredName()

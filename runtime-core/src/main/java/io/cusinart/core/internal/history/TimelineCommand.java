@@ -1,5 +1,6 @@
 package io.cusinart.core.internal.history;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.internal.debug.CommandJson;
@@ -8,18 +9,24 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the command that lists a worker's running and recent attempts. Thread-safe. */
+/** Answers the commands that list a worker's running and recent attempts. Thread-safe. */
 public final class TimelineCommand {
   /** The name of the service. */
   public static final String SERVICE = "cusinart-timeline";
 
-  /** The only verb, which takes a {@link Cursor} and returns a {@link TimelinePage}. */
+  /** The verb that takes a {@link Cursor} and returns a {@link TimelinePage}. */
   public static final String LIST = "list";
+
+  /** The verb that takes a {@link Run} and returns {@link RunTimes}. */
+  public static final String SLOWEST = "slowest";
 
   private static final int MAX_RUNNING = 256;
 
   /** The {@code history} and {@code last} of the previous page; null and 0 if there is none. */
   public record Cursor(@Nullable String history, long after) {}
+
+  /** The id of a timed run of a program. */
+  public record Run(@Nullable String id) {}
 
   private final AttemptHistory history;
   private final Supplier<Optional<WorkerPools>> pools;
@@ -32,7 +39,17 @@ public final class TimelineCommand {
 
   /** Returns the handler to register. */
   public VerbTable verbs() {
-    return VerbTable.EMPTY.withQuery(LIST, CommandJson.typed(Cursor.class, this::list));
+    return VerbTable.EMPTY
+        .withQuery(LIST, CommandJson.typed(Cursor.class, this::list))
+        .withQuery(SLOWEST, CommandJson.typed(Run.class, this::findTimes));
+  }
+
+  private RunTimes findTimes(Run run) {
+    String id = run.id();
+    if (id == null) {
+      throw new RuntimeFailure.Invalid("the parameter id must be the id of a timed run");
+    }
+    return history.timesOf(id);
   }
 
   private TimelinePage list(Cursor cursor) {

@@ -25,7 +25,8 @@ final class AttemptHistoryTest {
             1_000,
             4_000,
             TimelinePage.State.COMPLETED,
-            Optional.empty()));
+            Optional.empty(),
+            new NotableInput(new TaskId(1, sequence), Optional.empty(), 3_000)));
   }
 
   private TimelinePage page(Cursor cursor, long nowNanos) {
@@ -42,6 +43,18 @@ final class AttemptHistoryTest {
     assertThat(history.admit(false, SECOND, 10 * SECOND - 1)).isTrue();
     assertThat(page(START, 10 * SECOND).sampled()).isTrue();
     assertThat(page(START, 14 * SECOND).sampled()).isFalse();
+  }
+
+  @Test
+  void aStragglerIsKeptAmongFloodsOfLongAndOfFailedAttempts() {
+    for (int i = 0; i < 10_000; i++) {
+      var _ = history.admit(i % 2 == 0, SECOND / 10, 0);
+    }
+
+    assertThat(history.admit(false, SECOND / 10, 0)).isFalse();
+    assertThat(history.admit(true, 1, 0)).isFalse();
+    assertThat(history.admit(false, 4 * SECOND / 10, 0)).isTrue();
+    assertThat(history.admit(true, 4 * SECOND, 0)).isTrue();
   }
 
   @Test

@@ -1,0 +1,58 @@
+package io.cusinart.core.engine;
+
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.JobOptions;
+import io.cusinart.api.internal.Partitioned;
+import io.cusinart.core.internal.context.JobInput;
+import io.cusinart.core.membership.MemberRoles;
+import io.cusinart.core.protocol.Origin;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Tells workers which inputs of a job its tasks carry, so that tools can name them. Immutable. */
+final class InputLabels {
+  /** The labels of a job whose tasks carry none. */
+  static final InputLabels NONE = new InputLabels(null, false);
+
+  private final @Nullable String job;
+  private final boolean partitioned;
+
+  private InputLabels(@Nullable String job, boolean partitioned) {
+    this.job = job;
+    this.partitioned = partitioned;
+  }
+
+  /**
+   * Returns the labels of a job. It has none unless it is listed, and all workers know the header:
+   * others would pass it on to nested tasks and propagators.
+   */
+  static InputLabels of(
+      JobServices services,
+      boolean listed,
+      DistributedComputation<?, ?> computation,
+      JobOptions options) {
+    return listed && services.allWorkersHave().test(MemberRoles.JOB_INPUTS)
+        ? new InputLabels(
+            MapJob.nameOf(computation, options),
+            TaskEncoder.bodyOf(computation).getClass().isAnnotationPresent(Partitioned.class))
+        : NONE;
+  }
+
+  /** Returns the origin of a task or batch that begins with the input at this index. */
+  @Nullable Origin addTo(@Nullable Origin origin, long index) {
+    return label(origin, partitioned ? "partition #" : "input #", index);
+  }
+
+  /** Returns the origin of a single task, whose input may consist of several partitions. */
+  @Nullable Origin addTo(@Nullable Origin origin, long index, @Nullable Object input) {
+    return partitioned ? label(origin, String.valueOf(input), index) : addTo(origin, index);
+  }
+
+  private @Nullable Origin label(@Nullable Origin origin, String pattern, long index) {
+    if (job == null) {
+      return origin;
+    }
+    Origin base = Objects.requireNonNullElse(origin, Origin.NONE);
+    return base.withHeaders(new JobInput(job, pattern, index).addTo(base.headers()));
+  }
+}

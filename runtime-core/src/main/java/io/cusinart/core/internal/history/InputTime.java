@@ -1,0 +1,11 @@
+package io.cusinart.core.internal.history;
+
+/**
+ * One input of an attempt, and how long it has run. Immutable.
+ *
+ * @param task the id of the input's own task, also if it has run in a batch
+ * @param job the name of its job; empty if that is unknown, or there is none
+ * @param input a name such as {@code input 7} or {@code partition 7}; empty without a job
+ * @param micros 0 while the input runs
+ */
+public record InputTime(String task, String job, String input, long micros) {}
