@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Sends a query to all workers of a cluster at once, so that a silent one delays it only once. */
 final class WorkerQueries {
@@ -45,15 +46,28 @@ final class WorkerQueries {
    * @throws RuntimeFailure.Invalid if a worker refuses the query
    */
   <R> List<Answer<R>> askAll(String service, String verb, Object parameters, Class<R> type) {
+    return collect(client -> ask(client, service, verb, parameters, type));
+  }
+
+  /** Returns the replies like {@link #askAll}, but also leaves out a worker that refuses. */
+  <R> List<Answer<R>> askThoseThatAccept(
+      String service, String verb, Object parameters, Class<R> type) {
+    return collect(client -> {
+      try {
+        return ask(client, service, verb, parameters, type);
+      } catch (RuntimeFailure.Invalid refused) {
+        throw new RuntimeFailure.Unavailable(String.valueOf(refused.getMessage()), Duration.ZERO);
+      }
+    });
+  }
+
+  private <R> List<Answer<R>> collect(Function<OperatorClient, R> query) {
     var pending = new LinkedHashMap<NodeInfo, CompletableFuture<R>>();
     for (NodeInfo worker : workers) {
       pending.put(
           worker,
           CompletableFuture.supplyAsync(
-              () ->
-                  endpoint.askAt(
-                      worker.address(), client -> ask(client, service, verb, parameters, type)),
-              Thread::startVirtualThread));
+              () -> endpoint.askAt(worker.address(), query), Thread::startVirtualThread));
     }
     var answers = new ArrayList<Answer<R>>();
     pending.forEach((worker, reply) -> {
