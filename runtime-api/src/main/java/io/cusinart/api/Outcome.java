@@ -1,5 +1,6 @@
 package io.cusinart.api;
 
+import io.cusinart.api.internal.TimeoutPlaces;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 
@@ -110,12 +111,15 @@ public sealed interface Outcome<O> {
                           receipt.task(),
                           by,
                           by == Cause.DEADLINE
-                              ? "; allow more time with Options.withTimeout" + describeNode(receipt)
+                              ? "; allow more time with Options.withTimeout"
+                                  + describeNode(receipt)
+                                  + TimeoutPlaces.describe(receipt)
                               : "")));
       case Unknown<O>(String detail, Receipt receipt) ->
           throw CallerFrames.thrownHere(
               new RuntimeFailure.Indeterminate(
-                  "task %s may or may not have run: %s".formatted(receipt.task(), detail)));
+                  "task %s may or may not have run: %s%s"
+                      .formatted(receipt.task(), detail, TimeoutPlaces.describe(receipt))));
     };
   }
 

@@ -143,6 +143,8 @@ final class WireSamples {
     add(new Reply.Missing(KEY));
     add(new Reply.Recalled(KEY, 3));
     add(new Reply.Capacity(KEY, new Reply.Pool(2, 0, 1), new Reply.Pool(256, 255, 0)));
+    add(new TaskExecutor.Locate(KEY, true, ref("a")));
+    add(new Reply.Located(KEY, 3, true, 5_000, "Shop.price(Shop.java:17)"));
     add(new Reply.HeapWarning(KEY, true, false));
     add(new Reply.Completed(KEY, BYTES, TIMING, LOAD));
     var waited = new Reply.Timing(0, 1_000, 7, 900);

@@ -98,6 +98,7 @@ final class ModelWorker {
     switch (request) {
       case Request.RunTask task -> admit(task, link);
       case Request.Cancel(AttemptKey key) -> find(key).ifPresent(ModelAttempt::cancel);
+      case Request.Locate _ -> {}
       case Request.Recall recall -> find(recall.key()).ifPresent(ModelAttempt::recall);
       case Request.StatusQuery(List<AttemptKey> keys) ->
           keys.stream()

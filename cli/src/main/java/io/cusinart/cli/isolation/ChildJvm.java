@@ -198,6 +198,7 @@ final class ChildJvm {
       case ChildMessage.Waiting waiting -> pass(waiting.key(), message);
       case ChildMessage.Stored stored -> pass(stored.key(), message);
       case Reply.Reported reported -> pass(reported.key(), message);
+      case Reply.Located located -> pass(located.key(), message);
       case Reply.Missing _ -> {} // The task had ended before its cancellation arrived.
       case Reply reply -> end(reply);
       default -> throw new ProtocolFailure("a child JVM must not send " + message.getClass());
@@ -265,7 +266,13 @@ final class ChildJvm {
     AttemptKey key = run.task.key();
     output = run.attempt.output();
     origin = run.task.originOrNone().below(key.task());
-    run.attempt.onStarted(new ChildJvms.Place(pid(), () -> framesOf(key)));
+    run.attempt.onStarted(
+        new ChildJvms.Place(
+            pid(),
+            () -> framesOf(key),
+            timedOut -> {
+              var _ = link.send(new Request.Locate(key, timedOut));
+            }));
     var _ = link.send(run.task);
     if (!run.await()) {
       var _ = link.send(new Request.Cancel(key));

@@ -69,6 +69,7 @@ final class ChildRun {
     switch (message) {
       case Reply.Reported(_, double fraction, String note) when fraction > 0 || !note.isEmpty() ->
           context.progress(fraction, note);
+      case Reply.Located place -> attempt.onLocated(place);
       case ChildMessage.Stored stored -> result.receive(stored.chunk());
       case ChildMessage.Decoded decoded -> onDecoded(decoded, own);
       case ChildMessage.Waiting change -> {

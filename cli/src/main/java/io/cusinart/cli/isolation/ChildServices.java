@@ -150,7 +150,7 @@ final class ChildServices {
   /** Sends the shared result of a task ahead of its reply, and adds its writes to the reply. */
   Reply complete(Reply reply) {
     Cusinart connected = client;
-    if (connected == null || reply instanceof Reply.Reported) {
+    if (connected == null || reply instanceof Reply.Reported || reply instanceof Reply.Located) {
       return reply;
     }
     AttemptKey key = reply.key();

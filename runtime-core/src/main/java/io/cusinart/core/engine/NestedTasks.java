@@ -104,9 +104,13 @@ final class NestedTasks {
     // the lock of this task.
     parent.addTask(
         child,
-        () ->
-            pendingTasks
-                .completions()
-                .execute(() -> pendingTasks.cancel(entry, Outcome.Cause.CALLER)));
+        () -> {
+          if (parent.timedOut()) {
+            entry.recordTimeoutOfParent();
+          }
+          pendingTasks
+              .completions()
+              .execute(() -> pendingTasks.cancel(entry, Outcome.Cause.CALLER));
+        });
   }
 }

@@ -55,7 +55,7 @@ final class AttemptBody {
   private final TaskAttempt attempt;
   private final AttemptContext context;
   private final Request.RunTask task;
-  private final AttemptScopes views = new AttemptScopes();
+  final AttemptScopes views = new AttemptScopes();
 
   private volatile TaskScope scope = TaskScope.OWN;
   private volatile @Nullable String resultKey;
@@ -396,13 +396,16 @@ final class AttemptBody {
     if (firstFailure == null) {
       firstFailure = new RunningAttempt.Failure(id, flaw.type());
     }
-    try {
-      snapshot(id, input)
-          .ifPresent(each -> context.services().scopes().get().recordFailure(each, flaw));
-    } catch (RuntimeException | Error failed) { // the submitter must still get the task's exception
-      LOG.debug("Task [{}] was not kept for a replay", id, failed);
-    }
+    snapshot(id, input).ifPresent(each -> keepForReplay(each, flaw));
     return flaw;
+  }
+
+  void keepForReplay(TaskSnapshot failed, Reply.Flaw flaw) {
+    try {
+      context.services().scopes().get().recordFailure(failed, flaw);
+    } catch (RuntimeException | Error notKept) { // the submitter must still get its reply
+      LOG.debug("Task [{}] was not kept for a replay", failed.id(), notKept);
+    }
   }
 
   Optional<RunningAttempt.Failure> firstFailure() {

@@ -20,17 +20,21 @@ final class AttemptClock {
    */
   private static final long MIN_MEASURED_NANOS = 250_000;
 
+  private static final long PROGRESS_INTERVAL_NANOS = 100_000_000;
+
   private final Request.RunTask task;
   private final LongSupplier cpuClock;
   private final long arrivedNanos;
   private volatile long startedNanos;
   private long cpuStartedNanos = -1;
+  private long lastProgressNanos;
   private @Nullable Instant deadline;
 
   AttemptClock(Request.RunTask task, LongSupplier cpuClock, long nowNanos) {
     this.task = task;
     this.cpuClock = cpuClock;
     this.arrivedNanos = nowNanos;
+    this.lastProgressNanos = nowNanos - PROGRESS_INTERVAL_NANOS;
   }
 
   /** Starts the run time. All time before counts as time in the queue. */
@@ -54,6 +58,15 @@ final class AttemptClock {
 
   boolean isOverdue(long nowNanos) {
     return ageNanos(nowNanos) > task.remainingNanos();
+  }
+
+  /** Returns whether progress may be reported now, which is true at most ten times a second. */
+  synchronized boolean claimProgressReport(long nowNanos) {
+    boolean due = nowNanos - lastProgressNanos >= PROGRESS_INTERVAL_NANOS;
+    if (due) {
+      lastProgressNanos = nowNanos;
+    }
+    return due;
   }
 
   synchronized Instant deadline() {

@@ -32,6 +32,16 @@ final class AttemptScopes {
     return () -> {};
   }
 
+  /** Adds an action that {@link #close} runs first. Returns false if that was called. */
+  synchronized boolean beforeClose(Runnable action) {
+    if (!closed) {
+      var actions = new LinkedHashSet<>(endActions);
+      actions.addFirst(action);
+      endActions = actions;
+    }
+    return !closed;
+  }
+
   private synchronized void remove(Runnable action) {
     if (!endActions.isEmpty()) {
       endActions.remove(action);

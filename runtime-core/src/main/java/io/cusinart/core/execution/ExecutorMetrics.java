@@ -96,7 +96,7 @@ final class ExecutorMetrics {
       case Reply.Unusable _ -> failed.increment();
       case Reply.Refused _, Reply.Foreign _ -> rejected.increment();
       case Reply.GivenUp _ -> cancelled.increment();
-      case Reply.Missing _, Reply.Reported _ -> {}
+      case Reply.Missing _, Reply.Reported _, Reply.Located _ -> {}
       case Reply.Recalled _, Reply.Capacity _, Reply.HeapWarning _ -> {}
     }
   }

@@ -190,7 +190,7 @@ final class HeapWatch {
       warn(attempts, new Warning(suspects, nowNanos), live && suspects.size() == 1);
       // Spilled results and dropped tables fill the old generation with garbage all the time.
       if (results == 0 || now.liveBytes() - results >= maxBytes / 3) {
-        log(suspects);
+        log(attempts, suspects);
       }
     }
     baselines = next;
@@ -217,14 +217,18 @@ final class HeapWatch {
     }
   }
 
-  private void log(Set<AttemptKey> suspects) {
+  private void log(Collection<TaskAttempt> attempts, Set<AttemptKey> suspects) {
     if (!suspects.equals(logged)) {
       logged = suspects;
       LOG.warn(
           "The heap of [{}] MiB is filling up, probably because of one of the tasks {}; use less memory in a task or raise the heap with `up --heap` or -Xmx; "
               + IsolatedComputation.ADVICE,
           maxBytes >> 20,
-          suspects.stream().map(AttemptKey::task).limit(3).toList());
+          attempts.stream()
+              .filter(attempt -> suspects.contains(attempt.task().key()))
+              .map(attempt -> new RunningAttempt(attempt).currentTask())
+              .limit(3)
+              .toList());
     }
   }
 }

@@ -78,6 +78,11 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
     attempt.body().setComputation(type, name);
   }
 
+  @Override
+  public void onLocated(Reply.Located located) {
+    new AttemptLocator(attempt).report(located.frames().lines().toList(), located.timedOut());
+  }
+
   Optional<Place> place() {
     return Optional.ofNullable(place);
   }

@@ -2,6 +2,7 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.NamedComputation;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.internal.isolation.ChildJvms;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.BatchDecoder;
@@ -83,6 +84,13 @@ public final class RunningAttempt {
     return IntStream.range(0, task.submitter() == first.submitter() ? request().count() : 0)
         .filter(position -> index == (elements == null ? 0 : elements.indexOf(position)))
         .findFirst();
+  }
+
+  /** Returns the place of a task of this attempt in its job, such as "input 7 of prices". */
+  public Optional<String> describeInput(TaskId task) {
+    return JobInput.in(request().originOrNone().headers())
+        .map(first -> first.plus(task.sequence() - attempt.id().sequence()))
+        .map(input -> input.describeInput() + " of " + input.describeJob());
   }
 
   /** Returns a task of this attempt; empty if it has none with this id, or has not started. */

@@ -32,7 +32,6 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     void onEnd(Request.RunTask task, long ranNanos);
   }
 
-  private static final long PROGRESS_INTERVAL_NANOS = 100_000_000;
   private static final int MAX_NOTE_CHARS = 200;
 
   private enum Phase {
@@ -56,8 +55,8 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   private @Nullable Thread thread;
   private volatile boolean cancelled;
   private volatile boolean fetching;
+  volatile boolean timedOut;
   private long interruptedNanos;
-  private long lastProgressNanos;
   private @Nullable BatchCursor cursor;
   private List<Process> processes = List.of();
   private volatile @Nullable BodySlot slot;
@@ -69,9 +68,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     this.context = context;
     this.listener = listener;
     this.body = new AttemptBody(this, context);
-    long now = System.nanoTime();
-    this.clock = new AttemptClock(task, context.cpuClock(), now);
-    this.lastProgressNanos = now - PROGRESS_INTERVAL_NANOS;
+    this.clock = new AttemptClock(task, context.cpuClock(), System.nanoTime());
   }
 
   /** Runs the attempt on the calling thread, which holds this slot. */
@@ -381,11 +378,9 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   @Override
   public void progress(double fraction, String note) {
     synchronized (this) {
-      long now = System.nanoTime();
-      if (phase != Phase.RUNNING || now - lastProgressNanos < PROGRESS_INTERVAL_NANOS) {
+      if (phase != Phase.RUNNING || !clock.claimProgressReport(System.nanoTime())) {
         return;
       }
-      lastProgressNanos = now;
     }
     String text = ThrowableFormatter.cut(note, MAX_NOTE_CHARS);
     double bounded = Math.clamp(fraction, 0, 1);
@@ -439,6 +434,11 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   @Override
   public void removeTask(Object child) {
     children.remove(child);
+  }
+
+  @Override
+  public boolean timedOut() {
+    return timedOut;
   }
 
   @Override

@@ -81,6 +81,15 @@ public final class TaskExecutor extends AbstractMatchingBehavior<TaskExecutor.Co
     }
   }
 
+  /** {@link Request.Locate} as an actor's message. */
+  public record Locate(AttemptKey key, boolean timedOut, ActorRef<? super Reply> replyTo)
+      implements Command, WireMessage {
+    public Locate {
+      requireNonNull(key, "key");
+      requireNonNull(replyTo, "replyTo");
+    }
+  }
+
   /** {@link Request.Backlog} as an actor's message. */
   public record Backlog(AttemptKey key, long nanos, ActorRef<? super Reply> replyTo)
       implements Command, WireMessage {
@@ -207,6 +216,8 @@ public final class TaskExecutor extends AbstractMatchingBehavior<TaskExecutor.Co
       case Inquire(List<AttemptKey> keys, var replyTo) ->
           onRequest(new Request.StatusQuery(keys), replyTo);
       case Recall(AttemptKey key, var replyTo) -> onRequest(new Request.Recall(key), replyTo);
+      case Locate(AttemptKey key, boolean timedOut, var replyTo) ->
+          onRequest(new Request.Locate(key, timedOut), replyTo);
       case Backlog(AttemptKey key, long nanos, var replyTo) ->
           onRequest(new Request.Backlog(key, nanos), replyTo);
       case OpenChannel(var replyTo, var submitter) -> onOpenChannel(replyTo, submitter);

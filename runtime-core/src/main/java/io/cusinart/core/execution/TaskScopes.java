@@ -8,6 +8,9 @@ import io.cusinart.core.protocol.Request;
 
 /** The services of a worker for the programs whose tasks it runs. Thread-safe. */
 public interface TaskScopes {
+  /** The beginning of the message with which a task that has timed out is recorded. */
+  String TIMED_OUT = "the task was here at its timeout, after";
+
   /** Runs all tasks with the worker's own classes, and records nothing. */
   TaskScopes NONE =
       new TaskScopes() {
@@ -28,7 +31,7 @@ public interface TaskScopes {
    */
   TaskScope open(Request.RunTask task, CallingBody body);
 
-  /** Keeps a task whose body has thrown, so that it can be replayed. */
+  /** Keeps a task whose body has thrown or timed out, so that it can be replayed. */
   void recordFailure(TaskSnapshot task, Reply.Flaw flaw);
 
   /** Records an isolated attempt whose computation was decoded, before its body runs. */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ThrowableFormatter {
 
-  private static final int MAX_STACK_CHARS = 16_000;
+  static final int MAX_STACK_CHARS = 16_000;
   private static final int MAX_MESSAGE_CHARS = 2_000;
 
   /** The room that keeps the class of an exception and the beginning of its message. */
@@ -61,7 +61,7 @@ final class ThrowableFormatter {
 
   private static final String RUNTIME_PACKAGE = ThrowableFormatter.class.getPackageName() + ".";
   private static final String CALLABLE_ADAPTER = "io.cusinart.core.engine.CallableComputation";
-  private static final String ACTOR_PACKAGE = "io.cusinart.core.internal.spawned.";
+  static final String ACTOR_PACKAGE = "io.cusinart.core.internal.spawned.";
   private static final StackTraceElement[] NO_FRAMES = {};
 
   private final StringBuilder text = new StringBuilder();

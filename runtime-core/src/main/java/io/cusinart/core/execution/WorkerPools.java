@@ -161,6 +161,8 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
         }
       }
       case Request.Recall(AttemptKey key) -> recall(key);
+      case Request.Locate asked ->
+          AttemptLocator.locate(attempts.get(asked.key()), asked.timedOut());
       case Request.Backlog backlog -> backlogs.renew(backlog, replies, System.nanoTime());
       case Request.StatusQuery(List<AttemptKey> keys) ->
           keys.stream()
@@ -305,6 +307,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   void cancelOverdue(long nowNanos) {
     for (TaskAttempt attempt : attempts.values()) {
       if (attempt.isOverdue(nowNanos)) {
+        AttemptLocator.locate(attempt, true);
         cancel(attempt);
       }
     }

@@ -11,10 +11,12 @@ import io.cusinart.api.TaskId;
 import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.internal.exceptions.ExceptionCodec;
+import io.cusinart.core.internal.exceptions.ProgramLines;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.WireMessage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A reply of an executor to a submitter, over any transport. Immutable. */
@@ -388,6 +390,31 @@ public sealed interface Reply extends WireMessage {
       requireNonNull(key, "key");
       requireNonNull(cpu, "cpu");
       requireNonNull(blocking, "blocking");
+    }
+  }
+
+  /**
+   * The place of a running body. An executor also sends it when it cancels an overdue attempt.
+   *
+   * @param element the index in its batch of the element that runs; 0 for a single task
+   * @param timedOut whether the attempt is being cancelled at its deadline
+   * @param frames the stack, innermost frame first, with one frame on each line
+   */
+  record Located(AttemptKey key, int element, boolean timedOut, long ranNanos, String frames)
+      implements Reply {
+    public Located {
+      requireNonNull(key, "key");
+      requireNonNull(frames, "frames");
+    }
+
+    /** Returns the id of the task or element that runs. */
+    public TaskId task() {
+      return Request.Elements.idOf(key.task(), element);
+    }
+
+    /** Returns the innermost frame of the user's program. */
+    public Optional<String> line() {
+      return ProgramLines.find(frames.lines().toList());
     }
   }
 

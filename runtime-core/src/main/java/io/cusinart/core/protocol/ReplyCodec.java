@@ -34,6 +34,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
   private static final int RECALLED = 11;
   private static final int CAPACITY = 12;
   private static final int HEAP_WARNING = 13;
+  private static final int LOCATED = 14;
 
   private static final int KEY_BYTES = 40;
   private static final int FLAW_BYTES = 32;
@@ -51,6 +52,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
           case Reply.Foreign foreign -> bytes(foreign.message());
           case Reply.Refused refused -> bytes(refused.detail());
           case Reply.Reported reported -> bytes(reported.note());
+          case Reply.Located located -> bytes(located.frames());
           case Reply.GivenUp _, Reply.Missing _ -> 0;
           case Reply.Recalled recalled -> KEY_BYTES * recalled.missing().size();
           case Reply.Capacity _, Reply.HeapWarning _ -> 0;
@@ -125,6 +127,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
           TaskCodec.writeFlag(TaskCodec.startMessage(target, GIVEN_UP, key), started);
       case Reply.Missing(AttemptKey key) -> TaskCodec.startMessage(target, MISSING, key);
       case Reply.Recalled recalled -> writeRecalled(recalled, target);
+      case Reply.Located located -> writeLocated(located, target);
       case Reply.Capacity(AttemptKey key, Reply.Pool cpu, Reply.Pool blocking) ->
           TaskCodec.writePools(TaskCodec.startMessage(target, CAPACITY, key), cpu, blocking);
       case Reply.HeapWarning(AttemptKey key, boolean suspect, boolean proven) ->
@@ -167,6 +170,12 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
     TaskCodec.writeKeys(out, recalled.missing());
   }
 
+  private static void writeLocated(Reply.Located located, ByteBuf target) {
+    var out = TaskCodec.startMessage(target, LOCATED, located.key());
+    TaskCodec.writeFlag(TaskCodec.writeNanos(out, 0, located.ranNanos()), located.timedOut());
+    TaskCodec.writeCount(TaskCodec.writeTexts(out, located.frames(), "", ""), located.element());
+  }
+
   private static void writeRefused(Reply.Refused refused, ByteBuf target) {
     var out = TaskCodec.startMessage(target, REFUSED, refused.key());
     TaskCodec.writeNanos(out, refused.retryAfter().toNanos(), 0);
@@ -205,6 +214,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
       case CAPACITY ->
           new Reply.Capacity(in.key(), TaskCodec.pool(in.cpuPool), TaskCodec.pool(in.blockingPool));
       case HEAP_WARNING -> new Reply.HeapWarning(in.key(), in.flag, in.proven);
+      case LOCATED -> new Reply.Located(in.key(), in.count, in.flag, in.secondNanos, in.firstText);
       case 0 -> throw new ProtocolFailure("the reply has no kind (field 1)");
       // The kind of message is unknown, because it was sent by a newer version.
       default -> null;

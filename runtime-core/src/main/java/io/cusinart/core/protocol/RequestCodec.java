@@ -22,6 +22,7 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
   private static final int STATUS_QUERY = 3;
   private static final int RECALL = 4;
   private static final int BACKLOG = 5;
+  private static final int LOCATE = 6;
 
   private static final int KEY_BYTES = 40;
 
@@ -33,7 +34,7 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
     return switch (request) {
       case Request.RunTask task ->
           task.computation().size() + task.input().size() + indexBytes(task) + originBytes(task);
-      case Request.Cancel _, Request.Recall _, Request.Backlog _ -> KEY_BYTES;
+      case Request.Cancel _, Request.Recall _, Request.Backlog _, Request.Locate _ -> KEY_BYTES;
       case Request.StatusQuery(var keys) -> KEY_BYTES * keys.size();
     };
   }
@@ -64,6 +65,8 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
       case Request.RunTask task -> writeRunTask(task, target);
       case Request.Cancel(AttemptKey key) -> TaskCodec.startMessage(target, CANCEL, key);
       case Request.Recall(AttemptKey key) -> TaskCodec.startMessage(target, RECALL, key);
+      case Request.Locate(AttemptKey key, boolean timedOut) ->
+          TaskCodec.writeFlag(TaskCodec.startMessage(target, LOCATE, key), timedOut);
       case Request.Backlog(AttemptKey key, long nanos) ->
           TaskCodec.writeNanos(TaskCodec.startMessage(target, BACKLOG, key), nanos, 0);
       case Request.StatusQuery(var keys) ->
@@ -103,6 +106,7 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
       case CANCEL -> new Request.Cancel(in.key());
       case STATUS_QUERY -> new Request.StatusQuery(in.keys);
       case RECALL -> new Request.Recall(in.key());
+      case LOCATE -> new Request.Locate(in.key(), in.flag);
       case BACKLOG -> new Request.Backlog(in.key(), in.firstNanos);
       case 0 -> throw new ProtocolFailure("the request has no kind (field 1)");
       // The kind of message is unknown, because it was sent by a newer version.

@@ -143,6 +143,7 @@ final class ReplyHandler {
       case Reply.Reported(AttemptKey key, double fraction, String note) ->
           submissions.progressReported(key, fraction, note, views.nameOf(key.incarnation()));
       case Reply.Recalled recalled -> submissions.attemptRecalled(recalled);
+      case Reply.Located place -> submissions.located(place);
       case Reply.Capacity capacity -> submissions.capacityReported(capacity);
       case Reply.HeapWarning warning -> submissions.heapWarning(warning);
       case Reply.Completed _, Reply.Partial _, Reply.Finished _, Reply.WithWrites _ ->

@@ -25,7 +25,8 @@ record FailureMonitor(
     WorkerWindows windows,
     CostModel costs,
     HedgingPolicy hedges,
-    TaskWarnings warnings) {
+    TaskWarnings warnings,
+    HangReports hangs) {
 
   private static final String UNUSABLE = RuntimeFailure.Invalid.class.getName();
 
@@ -173,6 +174,7 @@ record FailureMonitor(
         }
       }
     }
+    hangs.expire(nowNanos);
   }
 
   private void examine(PendingTask entry, Charge sent, long nowNanos) {
@@ -184,7 +186,7 @@ record FailureMonitor(
     ComputationHealth health = streaks.of(entry.task.name());
     if (lateness == Lateness.STALLED) {
       stalled(entry, sent, nowNanos);
-      warnings.stalled(entry, sent.incarnation(), ageNanos);
+      hangs.stalled(entry, sent, nowNanos);
     } else if (lateness == Lateness.OVERDUE
         || (entry.timers.isLate(nowNanos) && !IndependentRetries.applyTo(entry))) {
       overdue(entry, sent);

@@ -1,6 +1,7 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.NodeState;
+import io.cusinart.api.TaskId;
 import io.cusinart.core.protocol.Reply;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,14 +15,20 @@ final class HeapWarnings {
 
   private record Proof(long incarnation, long nanos) {}
 
+  private final Map<TaskId, PendingTask> entries;
   private final ClusterViewBuilder views;
   private final Map<PendingTask, Proof> proofs = new HashMap<>();
 
-  HeapWarnings(ClusterViewBuilder views) {
+  HeapWarnings(Map<TaskId, PendingTask> entries, ClusterViewBuilder views) {
+    this.entries = entries;
     this.views = views;
   }
 
-  void add(PendingTask entry, Reply.HeapWarning warning, long nowNanos) {
+  void add(Reply.HeapWarning warning, long nowNanos) {
+    PendingTask entry = entries.get(warning.key().task());
+    if (entry == null) {
+      return;
+    }
     long incarnation = warning.key().incarnation();
     synchronized (entry) {
       entry.machine.blame().heapWarning(incarnation, warning.suspect(), warning.proven());

@@ -11,6 +11,7 @@ import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.handles.InputGate;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Origin;
+import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.scheduling.Decision;
 import io.cusinart.core.scheduling.HeldTasks;
@@ -124,6 +125,11 @@ public final class PendingTask {
 
   /** True once the task was recalled from a worker, after which its prediction is not trusted. */
   boolean recalled;
+
+  /** The place at which an attempt was when it timed out. */
+  Reply.@Nullable Located placeAtTimeout;
+
+  volatile boolean parentTimedOut;
 
   private int recallRequestedFor;
   private List<PendingTask> parts = List.of();
@@ -396,13 +402,23 @@ public final class PendingTask {
   }
 
   synchronized Receipt receipt(long nowNanos) {
-    return new Receipt(id, machine.receipt(), Duration.ofNanos(nowNanos - submittedNanos));
+    return new Receipt(
+        id,
+        HangReports.attemptsOf(machine, placeAtTimeout),
+        Duration.ofNanos(nowNanos - submittedNanos));
   }
 
   /** Returns the data from which the receipts of a batch's elements are made. */
   synchronized TaskBatch.Receipts elementReceipts(long nowNanos) {
     return new TaskBatch.Receipts(
-        id, machine.receipt(), Duration.ofNanos(nowNanos - submittedNanos));
+        id,
+        HangReports.attemptsOf(machine, placeAtTimeout),
+        Duration.ofNanos(nowNanos - submittedNanos));
+  }
+
+  /** Records that the cancellation that follows is due to the timeout of the task's parent. */
+  public void recordTimeoutOfParent() {
+    parentTimedOut = true;
   }
 
   /** Explains the placements of the task to its caller. */
@@ -432,7 +448,10 @@ public final class PendingTask {
 
   /** Returns a trace for operators. */
   synchronized TaskTrace trace(long nowNanos) {
-    return new TaskTrace(explain(), machine.receipt(), Duration.ofNanos(nowNanos - submittedNanos));
+    return new TaskTrace(
+        explain(),
+        HangReports.attemptsOf(machine, placeAtTimeout),
+        Duration.ofNanos(nowNanos - submittedNanos));
   }
 
   /** Returns the data that is kept of a completed task, which does not include its input. */
@@ -442,6 +461,7 @@ public final class PendingTask {
     ComputationCost cost = task.cost();
     String lastWait = waitingFor;
     TaskStateMachine over = machine;
+    Reply.Located place = placeAtTimeout;
     // The list need not be copied, because it no longer changes.
     List<Decision.Chosen> made = decisions;
     long fetched = fetchedBytes();
@@ -452,7 +472,7 @@ public final class PendingTask {
         () ->
             new TaskTrace(
                 TaskTrace.explain(first, state, cost, made, lastWait, fetched),
-                over.receipt(),
+                HangReports.attemptsOf(over, place),
                 Duration.ofNanos(elapsedNanos)));
   }
 }

@@ -410,10 +410,12 @@ public final class PendingTasks {
 
   /** Handles a worker's warning that its heap is filling up. Called by the thread that sweeps. */
   public void heapWarning(Reply.HeapWarning warning) {
-    PendingTask entry = parts.entries.get(warning.key().task());
-    if (entry != null) {
-      parts.heapWarnings.add(entry, warning, environment.nanoTime());
-    }
+    parts.heapWarnings.add(warning, environment.nanoTime());
+  }
+
+  /** Handles a worker's report of where a task is. Called by the thread that sweeps. */
+  public void located(Reply.Located place) {
+    parts.hangs.located(place);
   }
 
   /** Sets the action that has {@link #dispatchHeld} called soon. It must not block. */

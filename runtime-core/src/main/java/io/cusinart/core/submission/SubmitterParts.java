@@ -18,6 +18,7 @@ final class SubmitterParts {
   final DispatchQueue queue;
   final Rebalancer rebalancer;
   final HeapWarnings heapWarnings;
+  final HangReports hangs;
   final InFlightLimiter inFlight;
   final HedgingPolicy hedges;
   final FailureMonitor failures;
@@ -45,10 +46,12 @@ final class SubmitterParts {
     this.hedges = new HedgingPolicy(dependencies.costs(), waits, limits.hedgeBudget(), now);
     this.queue = new DispatchQueue(dependencies.costs(), placer);
     var warnings = new TaskWarnings(dependencies.views(), environment);
+    this.hangs = new HangReports(entries, placer, warnings);
     this.failures =
-        new FailureMonitor(placer.failures, placer.windows, dependencies.costs(), hedges, warnings);
+        new FailureMonitor(
+            placer.failures, placer.windows, dependencies.costs(), hedges, warnings, hangs);
     this.rebalancer = new Rebalancer(dependencies, placer);
-    this.heapWarnings = new HeapWarnings(dependencies.views());
+    this.heapWarnings = new HeapWarnings(entries, dependencies.views());
     this.driver =
         new TaskDriver(dependencies, placer, queue, failures, inspector, this::forgetEnded);
     this.sweeper = new TaskSweeper(entries.values(), driver, placer);

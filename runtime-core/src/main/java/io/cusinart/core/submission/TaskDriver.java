@@ -2,6 +2,7 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Outcome;
+import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.handles.InputGate;
@@ -98,6 +99,9 @@ final class TaskDriver {
   boolean cancel(PendingTask entry, Outcome.Cause by) {
     synchronized (entry) {
       boolean open = !entry.machine.hasEnded();
+      if (by == Outcome.Cause.DEADLINE || entry.parentTimedOut) {
+        failures.hangs().timedOut(entry);
+      }
       applyEvent(entry, machine -> machine.cancel(by));
       return open;
     }
@@ -443,7 +447,9 @@ final class TaskDriver {
     queue.requestDrain();
     entry.markEnded(stateOf(outcome), now);
     inspector.recordEnd(entry, outcome);
-    entry.sink.ended(outcome, result, entry.receipt(now));
+    Receipt receipt = entry.receipt(now);
+    HangReports.addPlace(entry, receipt);
+    entry.sink.ended(outcome, result, receipt);
   }
 
   private static String stateOf(TaskOutcome outcome) {

@@ -1,10 +1,14 @@
 package io.cusinart.core.submission;
 
+import io.cusinart.api.TaskId;
 import io.cusinart.api.internal.IsolatedComputation;
+import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.internal.placement.AvoidedNode;
 import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.internal.placement.WorkerDeath;
+import io.cusinart.core.protocol.Reply;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -58,17 +62,30 @@ final class TaskWarnings {
     return task.options().hedged() ? "" : HEDGE;
   }
 
-  /** Warns of the first input of a job that takes far longer than predicted. */
-  void stalled(PendingTask entry, long incarnation, long ageNanos) {
-    if (entry.group != null && entry.group.recordStall()) {
-      log.warn(
-          "An input of [{}] has run for {} s on node [{}], over ten times as long as predicted; `cusinart stack {}` shows what it does{}",
-          nameOf(entry.task),
-          TimeUnit.NANOSECONDS.toSeconds(ageNanos),
-          views.nameOf(incarnation),
-          entry.id,
-          hedgeAdvice(entry.task));
-    }
+  /**
+   * Warns of an input that takes far longer than predicted.
+   *
+   * @param place empty if the worker has not told which input of a batch it runs, and where
+   */
+  void stalled(PendingTask entry, long incarnation, long ageNanos, Optional<Reply.Located> place) {
+    TaskId task = place.map(Reply.Located::task).orElse(entry.id);
+    log.warn(
+        "An input of [{}] has run for {} s on node [{}], over ten times as long as predicted{}; `cusinart stack {}` shows what it does{}",
+        nameOf(entry.task),
+        TimeUnit.NANOSECONDS.toSeconds(ageNanos),
+        views.nameOf(incarnation),
+        place.map(known -> describe(entry.task, known)).orElse(""),
+        task,
+        hedgeAdvice(entry.task));
+  }
+
+  private static String describe(EncodedTask task, Reply.Located place) {
+    String input =
+        Optional.ofNullable(task.origin())
+            .flatMap(origin -> JobInput.in(origin.headers()))
+            .map(first -> first.plus(place.element()).describeInput())
+            .orElse("task " + place.task());
+    return "; it is " + input + place.line().map(line -> ", now at " + line).orElse("");
   }
 
   void awaitsRestart(PendingTask entry, WorkerDeath death) {

@@ -229,6 +229,7 @@ final class WorkerPoolLimitsTest {
           return pools.load().stuck() == 1;
         });
 
+    assertThat(awaitReply(Reply.Located.class).frames()).contains("Uninterruptible");
     assertThat(awaitReply(GivenUp.class)).isEqualTo(new GivenUp(Orders.key(1), true));
   }
 

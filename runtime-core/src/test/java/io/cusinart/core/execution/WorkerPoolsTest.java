@@ -241,6 +241,7 @@ final class WorkerPoolsTest {
     submitter.expectNoMessage(Duration.ofMillis(50));
 
     pools.cancelOverdue(System.nanoTime() + Duration.ofSeconds(61).toNanos());
+    assertThat(awaitReply(Reply.Located.class).timedOut()).isTrue();
     assertThat(awaitReply(GivenUp.class)).isEqualTo(new GivenUp(Orders.key(1), true));
   }
 

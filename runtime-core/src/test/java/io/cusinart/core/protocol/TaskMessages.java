@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Generates random requests and replies. About half of the field values are extremes. */
 record TaskMessages(RandomGenerator random) {
 
-  static final int REQUEST_KINDS = 5;
-  static final int REPLY_KINDS = 14;
+  static final int REQUEST_KINDS = 6;
+  static final int REPLY_KINDS = 15;
 
   private static final long[] LONGS = {0, 1, 127, 128, 1L << 40, Long.MAX_VALUE};
   private static final long[] ANY_LONGS = {0, -1, 1, Long.MIN_VALUE, Long.MAX_VALUE, 1L << 62};
@@ -138,6 +138,7 @@ record TaskMessages(RandomGenerator random) {
               natural());
       case 1 -> new Request.Cancel(key());
       case 3 -> new Request.Recall(key());
+      case 5 -> new Request.Locate(key(), random.nextBoolean());
       case 4 -> new Request.Backlog(key(), random.nextLong(Long.MAX_VALUE));
       default -> {
         List<AttemptKey> keys = new ArrayList<>();
@@ -166,6 +167,8 @@ record TaskMessages(RandomGenerator random) {
       case 13 ->
           new Reply.WithWrites(
               reply(random.nextInt(13)), StateToken.of(random.nextLong() | 1, natural() | 1));
+      case 14 ->
+          new Reply.Located(key(), random.nextInt(1_024), random.nextBoolean(), natural(), text());
       default -> new Reply.Finished(key(), results(), timing(), load());
     };
   }

@@ -74,6 +74,7 @@ final class TaskSamples {
     samples.put("Order/context", withContext());
     samples.put("Cancel", new Request.Cancel(KEY));
     samples.put("Recall", new Request.Recall(KEY));
+    samples.put("Locate", new Request.Locate(KEY, true));
     samples.put("Backlog", new Request.Backlog(KEY, 300));
     samples.put(
         "Inquiry", new Request.StatusQuery(List.of(KEY, new AttemptKey(new TaskId(1, 0), 1, -1))));
@@ -106,6 +107,7 @@ final class TaskSamples {
     samples.put("Recalled", new Reply.Recalled(KEY, 3));
     samples.put(
         "Capacity", new Reply.Capacity(KEY, new Reply.Pool(2, 0, 1), new Reply.Pool(256, 255, 0)));
+    samples.put("Located", new Reply.Located(KEY, 3, true, 5_000, "Shop.price(Shop.java:17)"));
     samples.put("HeapWarning", new Reply.HeapWarning(KEY, true, true));
     samples.put("Reported", new Reply.Reported(KEY, 0.25, "half"));
     var results = new Reply.Results(1, 2, payload(1, 9, 0), List.of(new Reply.Flaw("T", "m", "s")));

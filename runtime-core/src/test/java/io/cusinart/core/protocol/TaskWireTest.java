@@ -87,6 +87,7 @@ final class TaskWireTest {
       case Reply.Foreign foreign -> utf8(foreign.message());
       case Reply.Refused refused -> utf8(refused.detail());
       case Reply.Reported reported -> utf8(reported.note());
+      case Reply.Located located -> utf8(located.frames());
       case Reply.GivenUp _, Reply.Missing _ -> 0;
       case Reply.Recalled _, Reply.Capacity _, Reply.HeapWarning _ -> 0;
       case Reply.WithWrites both -> both.writes().toBytes().length;

@@ -118,11 +118,34 @@ final class LateBindingTest extends SubmitterFixture {
     learn(Duration.ofMillis(100));
     submit(2, Options.DEFAULT);
     sweepAfter(Duration.ofSeconds(31));
+    // A worker of an earlier release does not tell where the input is.
+    sweepAfter(Duration.ofSeconds(34));
 
     assertThat(log.lines())
         .singleElement()
         .asString()
         .contains("on node [w", "cusinart stack", "withHedging");
+  }
+
+  @Test
+  void theWarningOfAStalledInputNamesTheElementAndTheLineThatItsWorkerReports() {
+    group = new TaskGroup(TaskGroup.Kind.MAP);
+    workers(A, B);
+    learn(Duration.ofMillis(100));
+    submit(2, Options.DEFAULT);
+    sweepAfter(Duration.ofSeconds(31));
+    assertThat(requests(Request.Locate.class)).hasSize(1);
+
+    var place =
+        new Reply.Located(
+            requests(Request.Locate.class).getFirst().key(), 3, false, 1, "App.poll(App.java:7)");
+    tasks.located(place);
+    sweepAfter(Duration.ofSeconds(34));
+
+    assertThat(log.lines())
+        .singleElement()
+        .asString()
+        .contains("now at App.poll(App.java:7)", "`cusinart stack " + place.task() + "`");
   }
 
   @Test

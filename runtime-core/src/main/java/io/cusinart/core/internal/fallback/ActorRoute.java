@@ -66,6 +66,8 @@ record ActorRoute(ActorRef<TaskExecutor.Command> executor, ActorRef<Object> repl
           case Request.Cancel(AttemptKey key) -> new TaskExecutor.Cancel(key, replyTo);
           case Request.StatusQuery(var keys) -> new TaskExecutor.Inquire(keys, replyTo);
           case Request.Recall(AttemptKey key) -> new TaskExecutor.Recall(key, replyTo);
+          case Request.Locate(AttemptKey key, boolean timedOut) ->
+              new TaskExecutor.Locate(key, timedOut, replyTo);
           case Request.Backlog(AttemptKey key, long nanos) ->
               new TaskExecutor.Backlog(key, nanos, replyTo);
         });

@@ -60,7 +60,7 @@ final class HoldingRoute implements ExecutorRef {
     var _ =
         switch (request) {
           case Request.RunTask _, Request.Cancel _, Request.Recall _ -> queue.send(request);
-          case Request.StatusQuery _, Request.Backlog _ -> queue.trySend(request);
+          case Request.StatusQuery _, Request.Backlog _, Request.Locate _ -> queue.trySend(request);
         };
   }
 

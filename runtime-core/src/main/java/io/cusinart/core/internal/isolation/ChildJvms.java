@@ -7,6 +7,7 @@ import io.cusinart.core.protocol.Request;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,9 @@ public interface ChildJvms {
    * The child JVM that runs a task.
    *
    * @param frames asks it for the stack of the task; blocks briefly
+   * @param locator sends it a {@link Request.Locate}, and takes whether the task has timed out
    */
-  record Place(long pid, Supplier<List<String>> frames) {}
+  record Place(long pid, Supplier<List<String>> frames, Consumer<Boolean> locator) {}
 
   /** The attempt that a task belongs to. Thread-safe. */
   interface Attempt {
@@ -39,6 +41,9 @@ public interface ChildJvms {
 
     /** Records the class that declares the computation, which must not be initialized here. */
     void onDecoded(Class<?> type, String name);
+
+    /** Handles the child's report of where the task is. */
+    default void onLocated(Reply.Located place) {}
   }
 
   /**

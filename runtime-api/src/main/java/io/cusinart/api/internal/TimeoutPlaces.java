@@ -1,0 +1,42 @@
+package io.cusinart.api.internal;
+
+import io.cusinart.api.Receipt;
+import io.cusinart.api.TaskId;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.WeakHashMap;
+
+/**
+ * The lines at which attempts were when they timed out. The records of outcomes and receipts cannot
+ * get another component, so each line is kept here as long as its attempt is reachable.
+ * Thread-safe.
+ */
+public final class TimeoutPlaces {
+
+  private record Place(TaskId task, String line) {}
+
+  private static final Map<Receipt.Attempt, Place> PLACES =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  private TimeoutPlaces() {}
+
+  /** Records the task that an attempt was running, which may be any element of a batch. */
+  public static void put(Receipt.Attempt attempt, TaskId task, String line) {
+    PLACES.put(attempt, new Place(task, line));
+  }
+
+  /** Returns the end of a message that tells where a task was; empty if that is unknown. */
+  public static String describe(Receipt receipt) {
+    return receipt.attempts().reversed().stream()
+        .map(PLACES::get)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .map(place ->
+            "; %s was at %s"
+                .formatted(
+                    place.task().equals(receipt.task()) ? "it" : "task " + place.task(),
+                    place.line()))
+        .orElse("");
+  }
+}

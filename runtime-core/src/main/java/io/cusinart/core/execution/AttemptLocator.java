@@ -1,0 +1,116 @@
+package io.cusinart.core.execution;
+
+import static io.cusinart.core.execution.ThrowableFormatter.ACTOR_PACKAGE;
+
+import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.exceptions.ProgramLines;
+import io.cusinart.core.internal.isolation.ChildJvms;
+import io.cusinart.core.protocol.Reply;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a submitter where the body of an attempt is. At the attempt's timeout, it also keeps the
+ * running task for a replay, and warns the program. Thread-safe.
+ */
+final class AttemptLocator {
+
+  private static final int MAX_FRAMES = 60;
+
+  private final TaskAttempt attempt;
+  private final RunningAttempt view;
+
+  /** Guarded by this object. */
+  private boolean recorded;
+
+  AttemptLocator(TaskAttempt attempt) {
+    this.attempt = attempt;
+    this.view = new RunningAttempt(attempt);
+  }
+
+  /** Reports the place of an attempt, unless there is none, or it was cancelled already. */
+  static void locate(@Nullable TaskAttempt attempt, boolean timedOut) {
+    if (attempt != null && !attempt.cancelled()) {
+      if (timedOut) {
+        attempt.timedOut = true;
+      }
+      new AttemptLocator(attempt).inspect(timedOut);
+    }
+  }
+
+  private void inspect(boolean timedOut) {
+    Optional<ChildJvms.Place> child = view.child();
+    if (child.isPresent()) {
+      child.get().locator().accept(timedOut);
+    } else {
+      view.thread().ifPresent(thread -> report(BodyFrames.of(thread, MAX_FRAMES), timedOut));
+    }
+  }
+
+  /** Reports the frames of the element that runs now. */
+  void report(List<String> frames, boolean timedOut) {
+    TaskId task = view.currentTask();
+    long ranNanos = System.nanoTime() - attempt.startedNanos();
+    attempt.tell(
+        new Reply.Located(
+            attempt.task().key(),
+            (int) (task.sequence() - attempt.id().sequence()),
+            timedOut,
+            ranNanos,
+            ThrowableFormatter.cut(String.join("\n", frames), ThrowableFormatter.MAX_STACK_CHARS)));
+    // Tasks of the runtime's services have no line of a program. An actor's call has no replay.
+    if (timedOut && frames.stream().noneMatch(each -> each.contains(ACTOR_PACKAGE))) {
+      ProgramLines.find(frames).ifPresent(line -> keep(task, line, timeoutOf(ranNanos, frames)));
+    }
+  }
+
+  private static Reply.Flaw timeoutOf(long ranNanos, List<String> frames) {
+    String type = TimeoutException.class.getName();
+    String message = "%s %s ms".formatted(TaskScopes.TIMED_OUT, ranNanos / 1_000_000);
+    return new Reply.Flaw(type, message, ProgramLines.toTrace(type + ": " + message, frames));
+  }
+
+  private void warn(TaskId task, String line) {
+    attempt
+        .context()
+        .services()
+        .scopes()
+        .get()
+        .warnProgram(
+            attempt.program(),
+            "timeout",
+            ("Task [%s]%s has timed out at %s; `cusinart replay %s` runs it again."
+                    + " Further timeouts of this program are not logged")
+                .formatted(
+                    task, view.describeInput(task).map(", %s,"::formatted).orElse(""), line, task));
+  }
+
+  /**
+   * Records the task on another thread, because that encodes its shared values. A body that ends
+   * waits for the recording before it releases its inputs.
+   */
+  private void keep(TaskId task, String line, Reply.Flaw flaw) {
+    // A task that waits for its own is not the one to warn of.
+    boolean warns = !view.waitsForTasks();
+    Runnable recording =
+        () ->
+            runOnce(() -> {
+              if (warns) {
+                warn(task, line);
+              }
+              view.snapshot(task).ifPresent(each -> attempt.body().keepForReplay(each, flaw));
+            });
+    if (attempt.body().views.beforeClose(recording)) {
+      Thread.ofVirtual().name("cusinart-timeout").start(recording);
+    }
+  }
+
+  private synchronized void runOnce(Runnable recording) {
+    if (!recorded) {
+      recorded = true;
+      recording.run();
+    }
+  }
+}
