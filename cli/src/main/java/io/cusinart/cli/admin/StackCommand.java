@@ -5,8 +5,10 @@ import io.cusinart.api.TaskId;
 import io.cusinart.cli.admin.WorkerQueries.Answer;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.core.internal.debug.ProgramThreads;
 import io.cusinart.core.internal.debug.StackCommands;
 import io.cusinart.core.internal.debug.StackCommands.Attempt;
+import io.cusinart.core.jobs.JobStatus;
 import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -40,6 +43,12 @@ public final class StackCommand implements Callable<Integer> {
           "Id of the task, such as t-1f2e3d-42. Default: all tasks that programs have submitted.")
   private @Nullable String task;
 
+  @Option(
+      names = "--threads",
+      description =
+          "Also shows who holds the locks that tasks wait for, and the other threads that run a program's code, including virtual ones.")
+  private boolean threads;
+
   @Mixin private Endpoint endpoint = new Endpoint();
   @Spec private CommandSpec spec;
 
@@ -57,14 +66,20 @@ public final class StackCommand implements Callable<Integer> {
             : query(workers, asked);
     if (roots.isEmpty() && asked.isEmpty()) {
       spec.commandLine().getOut().println("no task is running");
-      return ExitStatus.DONE;
-    }
-    if (roots.isEmpty()) {
+    } else if (roots.isEmpty()) {
       throw new RuntimeFailure.Invalid(
           "no worker runs task %s; it has ended or waits on its submitter, see `cusinart why %s`"
               .formatted(task, task));
+    } else {
+      printTasks(workers, treeOf(roots, all));
     }
-    List<Branch> tree = treeOf(roots, all);
+    if (threads) {
+      printThreads(workers);
+    }
+    return ExitStatus.DONE;
+  }
+
+  private void printTasks(WorkerQueries workers, List<Branch> tree) {
     List<Branch> shown = tree.subList(0, Math.min(tree.size(), MAX_TASKS));
     List<Answer<Attempt>> stacks = query(workers, shown.stream().map(Branch::task).toList());
     for (Branch branch : shown) {
@@ -75,7 +90,28 @@ public final class StackCommand implements Callable<Integer> {
     if (tree.size() > shown.size()) {
       spec.commandLine().getOut().printf("and %s more tasks%n", tree.size() - shown.size());
     }
-    return ExitStatus.DONE;
+  }
+
+  private void printThreads(WorkerQueries workers) {
+    PrintWriter out = spec.commandLine().getOut();
+    for (Answer<ProgramThreads.Shown[]> answer :
+        workers.askThoseThatAccept(
+            StackCommands.SERVICE, StackCommands.THREADS, Map.of(), ProgramThreads.Shown[].class)) {
+      out.printf(
+          "%nlocks and other threads on %s:%s%n",
+          answer.worker().id(), answer.reply().length == 0 ? " none" : "");
+      for (ProgramThreads.Shown thread : answer.reply()) {
+        out.printf(
+            "%s%s, %s%s%n",
+            thread.name(),
+            thread.count() > 1 ? " and %s alike".formatted(thread.count() - 1) : "",
+            thread.state(),
+            thread.lock().isEmpty()
+                ? ""
+                : " on %s, which %s holds".formatted(thread.lock(), thread.holder()));
+        thread.frames().forEach(frame -> out.printf("    at %s%n", frame));
+      }
+    }
   }
 
   private static List<Answer<Attempt>> query(WorkerQueries workers, List<String> tasks) {
@@ -118,11 +154,23 @@ public final class StackCommand implements Callable<Integer> {
     out.printf(
         "%s%s on %s, %s%s%s%n",
         indent,
-        attempt.task(),
+        attempt.running() == null ? attempt.task() : attempt.running().task(),
         answer.worker().id(),
         attempt.state(),
-        attempt.inputs() > 1 ? ", a batch of " + attempt.inputs() : "",
+        detailsOf(attempt),
         attempt.computation().isEmpty() ? "" : ": " + attempt.computation());
     attempt.frames().forEach(frame -> out.printf("%s    at %s%n", indent, frame));
+  }
+
+  private static String detailsOf(Attempt attempt) {
+    StackCommands.Running running = attempt.running();
+    if (running == null) {
+      return attempt.inputs() > 1 ? ", a batch of " + attempt.inputs() : "";
+    }
+    return ", started %s ago%s%s"
+        .formatted(
+            JobStatus.formatMillis(running.millis()),
+            running.input().isEmpty() ? "" : ", " + running.input(),
+            attempt.inputs() > 1 ? ", in a batch of " + attempt.inputs() : "");
   }
 }

@@ -1,17 +1,19 @@
 package io.cusinart.core.internal.debug;
 
 import io.cusinart.api.TaskId;
+import io.cusinart.core.execution.BodyFrames;
 import io.cusinart.core.execution.RunningAttempt;
 import io.cusinart.core.internal.admin.VerbTable;
-import io.cusinart.core.internal.exceptions.StackFrames;
 import io.cusinart.core.internal.isolation.ChildJvms;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The command by which {@code cusinart stack} inspects the attempts of a worker. Thread-safe. */
 public final class StackCommands {
@@ -21,6 +23,10 @@ public final class StackCommands {
   /** The verb that takes a {@link Query} and returns a list of {@link Attempt}s. */
   public static final String LIST = "list";
 
+  /** The verb that returns a list of {@link ProgramThreads.Shown threads}. */
+  public static final String THREADS = "threads";
+
+  private static final int MAX_THREADS = 300;
   private static final int MAX_FRAMES = 200;
   private static final int MAX_ATTEMPTS = 20_000;
 
@@ -38,6 +44,7 @@ public final class StackCommands {
    * @param task the id of the task, or of the first element of a batch
    * @param parent the task or batch that has submitted it; empty if a program has
    * @param state the state of its thread, or "queued"
+   * @param running null if it is queued, and from workers of earlier releases
    */
   public record Attempt(
       String task,
@@ -45,7 +52,17 @@ public final class StackCommands {
       String parent,
       String computation,
       String state,
-      List<String> frames) {}
+      List<String> frames,
+      @Nullable Running running) {}
+
+  /**
+   * The part of an attempt that runs now.
+   *
+   * @param task the id of the task, or of the element of a batch
+   * @param input its place in its job, such as "input 7 of prices"; empty if that is unknown
+   * @param millis the time since the attempt has started
+   */
+  public record Running(String task, String input, long millis) {}
 
   private final Supplier<List<RunningAttempt>> attempts;
 
@@ -56,7 +73,23 @@ public final class StackCommands {
 
   /** Returns the handler to register. */
   public VerbTable verbs() {
-    return VerbTable.EMPTY.withQuery(LIST, CommandJson.typed(Query.class, this::list));
+    return VerbTable.EMPTY
+        .withQuery(LIST, CommandJson.typed(Query.class, this::list))
+        .withQuery(THREADS, _ -> CommandJson.write(threads()));
+  }
+
+  private List<ProgramThreads.Shown> threads() {
+    var tasks = new HashMap<Long, String>();
+    var virtual = new ArrayList<Thread>();
+    for (RunningAttempt attempt : attempts.get()) {
+      attempt
+          .thread()
+          .ifPresent(each -> tasks.put(each.threadId(), attempt.currentTask().toString()));
+      attempt.thread().filter(Thread::isVirtual).ifPresent(virtual::add);
+    }
+    var threads = new ProgramThreads(tasks, LockOwners.find(virtual));
+    ThreadDump.forEach(threads::add);
+    return threads.toList().stream().limit(MAX_THREADS).toList();
   }
 
   private List<Attempt> list(Query query) {
@@ -90,21 +123,20 @@ public final class StackCommands {
         thread
             .filter(_ -> withStack)
             .map(own -> child.isPresent() ? child.get().frames().get() : framesOf(own))
-            .orElse(List.of()));
+            .orElse(List.of()),
+        thread.isEmpty() ? null : runningOf(attempt));
+  }
+
+  private static Running runningOf(RunningAttempt attempt) {
+    TaskId task = attempt.currentTask();
+    return new Running(
+        task.toString(),
+        attempt.describeInput(task).orElse(""),
+        (System.nanoTime() - attempt.startedNanos()) / 1_000_000);
   }
 
   /** Returns the frames of a body, without those of the pool below them. */
   public static List<String> framesOf(Thread thread) {
-    List<StackTraceElement> frames =
-        Arrays.stream(thread.getStackTrace())
-            .takeWhile(frame ->
-                !frame
-                    .getClassName()
-                    .matches("io\\.cusinart\\.core\\.execution\\.(AttemptBody|BatchAttempt)"))
-            .filter(frame -> !frame.getClassName().contains("$$Lambda"))
-            .toList();
-    return StackFrames.shorten(frames, MAX_FRAMES).stream()
-        .map(StackTraceElement::toString)
-        .toList();
+    return BodyFrames.of(thread, MAX_FRAMES);
   }
 }
