@@ -3,22 +3,29 @@ package io.cusinart.core;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.Parts;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.blocks.RecordedResults;
 import io.cusinart.core.internal.blocks.SharingComputation;
 import io.cusinart.core.internal.debug.TaskRecording;
+import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.internal.results.KeyedComputation;
 import io.cusinart.core.internal.results.KeyedInput;
 import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.serialization.SharedHandle;
 import io.cusinart.core.serialization.StatelessComputations;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.settings.ProgramClassLoader;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,69 +67,121 @@ public final class Replay {
   }
 
   /**
-   * Runs the body and returns its result. Logs a warning if the class of the computation has
-   * changed since the task ran.
+   * Runs the body and returns its result. Logs a warning for each {@linkplain #run(Consumer)
+   * difference} from the task's worker.
    *
    * @throws RuntimeFailure.Invalid if a class is missing, or has changed so that the task cannot be
-   *     decoded, or if the task depends on shared results
+   *     decoded, or if the task was too large to be recorded
    * @throws Exception whatever the body throws
    */
   public @Nullable Object run() throws Exception {
-    if (recording.dependent()) {
-      throw new RuntimeFailure.Invalid(
-          "task %s depends on shared results, which are not recorded; debug it on its worker with `cusinart up --debug`"
-              .formatted(task()));
-    }
+    return run(difference -> LOG.warn("In the replay of task [{}], {}", task(), difference));
+  }
+
+  /**
+   * Runs the body like {@link #run()}.
+   *
+   * @param differences receives one line for each thing that the task uses and that is not as on
+   *     its worker: a changed class, a missing property, or a service of the new local node
+   */
+  public @Nullable Object run(Consumer<String> differences) throws Exception {
+    List<RecordedResults.Part> parts = requireRecordedResults();
     UserObjectCodec codec =
         UserObjectCodec.create(recording.code().serialization(), ProgramClassLoader.ofCaller());
     codec.allowBuildClassesWhen(() -> true);
-    var values = new HashMap<Long, Object>();
-    codec.useStore((_, id) -> sharedValue(id, codec, values));
-    Object computation;
-    Object input;
-    try {
-      computation = new StatelessComputations(codec).decode(new Payload(recording.computation()));
-      input = codec.decode(recording.input());
-    } catch (IncompatibleClassException other) {
-      throw new RuntimeFailure.Invalid(
-          "task %s cannot be replayed here: %s; put the build with which it ran on the class path, or pass it with --lib"
-              .formatted(task(), other.problem()));
+    try (var results = new RecordedResults(parts, recording.shared(), codec);
+        var context = new ReplayContext(recording, results.memory(), differences)) {
+      codec.useStore(new RecordedStore(codec, results));
+      Object computation;
+      Object input;
+      try {
+        computation = new StatelessComputations(codec).decode(new Payload(recording.computation()));
+        input = codec.decode(recording.input());
+      } catch (IncompatibleClassException other) {
+        throw new RuntimeFailure.Invalid(
+            "task %s cannot be replayed here: %s; put the build with which it ran on the class path, or pass it with --lib; an edit must keep the lambdas of a class and the components of a record"
+                .formatted(task(), other.problem()));
+      }
+      if (computation instanceof SharingComputation<?> sharing) {
+        Object result = execute(sharing.body(), input, context);
+        return result instanceof Parts<?> lazy ? evaluate(lazy) : result;
+      }
+      return computation instanceof KeyedComputation<?>(var body)
+              && input instanceof KeyedInput<?> keyed
+          ? execute(body, keyed.input(), context)
+          : execute((DistributedComputation<?, ?>) requireNonNull(computation), input, context);
     }
-    if (computation instanceof SharingComputation<?> sharing) {
-      return execute(sharing.body(), input);
-    }
-    return computation instanceof KeyedComputation<?>(var body)
-            && input instanceof KeyedInput<?> keyed
-        ? execute(body, keyed.input())
-        : execute((DistributedComputation<?, ?>) requireNonNull(computation), input);
   }
 
-  private Object sharedValue(long id, UserObjectCodec codec, Map<Long, Object> decoded) {
-    byte[] encoded = recording.shared().get(Long.toString(id));
-    if (encoded == null) {
+  private List<RecordedResults.Part> requireRecordedResults() {
+    TaskRecording.Dependencies dependencies = recording.dependencies();
+    if (dependencies == null && recording.dependent()) {
       throw new RuntimeFailure.Invalid(
-          "a shared value of task %s was not recorded, because it is too large or the task had not used it"
+          "task %s depends on shared results, which its worker's release does not record; debug it on its worker with `cusinart up --debug`"
               .formatted(task()));
     }
-    synchronized (decoded) {
-      return decoded.computeIfAbsent(id, _ -> codec.decode(encoded));
+    if (dependencies != null && dependencies.omittedBytes() > 0) {
+      throw new RuntimeFailure.Invalid(
+          "task %s was not recorded, because it has %s bytes with its inputs; %s"
+              .formatted(task(), dependencies.omittedBytes(), describeLimit()));
+    }
+    return dependencies == null ? List.of() : dependencies.results();
+  }
+
+  private String describeLimit() {
+    TaskRecording.Dependencies dependencies = recording.dependencies();
+    return "the limit is %s1/64 of the worker's heap and at most 32 MiB; raise the heap with `up --heap`, or debug the program with Cusinart.local"
+        .formatted(dependencies == null ? "" : dependencies.maxBytes() + " bytes, which is ");
+  }
+
+  /** Runs the lazy steps of a result, as a worker does when it stores the parts. */
+  private static <E> Parts<E> evaluate(Parts<E> parts) {
+    try (Stream<E> lazy = parts.elements()) {
+      List<E> elements = lazy.sequential().peek(parts.partOf()::applyAsInt).toList();
+      return new Parts<>(elements.stream(), parts.count(), parts.partOf());
     }
   }
 
   // The cast is safe, because the submitter's compiler has checked the type of the input.
   @SuppressWarnings({"unchecked", "NullAway"})
-  private <I> @Nullable Object execute(DistributedComputation<I, ?> body, @Nullable Object input)
+  private <I> @Nullable Object execute(
+      DistributedComputation<I, ?> body, @Nullable Object input, ReplayContext context)
       throws Exception {
     Class<?> type =
         (body instanceof DelegatingComputation adapter ? adapter.body() : body).getClass();
     if (!TaskRecording.hashOf(type).equals(recording.code().classHash())) {
-      LOG.warn(
-          "The class [{}] has changed since task [{}] ran",
-          TaskRecording.declaringClassOf(type).getName(),
-          task());
+      context.report(
+          "the class [%s] has changed since the task ran"
+              .formatted(TaskRecording.declaringClassOf(type).getName()));
     }
-    try (var context = new ReplayContext(recording.summary())) {
-      return body.execute((I) input, context);
+    return body.execute((I) input, context);
+  }
+
+  /** The shared values and results of the recording. Thread-safe. */
+  private final class RecordedStore implements SharedHandle.Store {
+    private final UserObjectCodec codec;
+    private final RecordedResults results;
+    private final Map<Long, Object> decoded = new HashMap<>();
+
+    RecordedStore(UserObjectCodec codec, RecordedResults results) {
+      this.codec = codec;
+      this.results = results;
+    }
+
+    @Override
+    public synchronized Object get(String owner, long id) {
+      byte[] encoded = recording.shared().get(Long.toString(id));
+      if (encoded == null) {
+        throw new RuntimeFailure.Invalid(
+            "a shared value of task %s was not recorded, because the task had not used it, or because it is too large: %s"
+                .formatted(task(), describeLimit()));
+      }
+      return decoded.computeIfAbsent(id, _ -> codec.decode(encoded));
+    }
+
+    @Override
+    public @Nullable Object readResult(ResultRef ref) {
+      return results.read(ref);
     }
   }
 }

@@ -7,8 +7,11 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
 import io.cusinart.api.internal.ComputationCopier;
+import io.cusinart.api.internal.TaskMemory;
+import io.cusinart.api.state.StateManager;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.internal.code.WorkerValues;
+import io.cusinart.core.internal.debug.TaskRecording;
 import io.cusinart.core.internal.debug.TaskSummary;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.program.PerWorker;
@@ -18,17 +21,38 @@ import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The context of a replayed task, which starts a local node when it is needed. Thread-safe. */
 final class ReplayContext implements TaskContext, AutoCloseable {
   private final TaskSummary summary;
+  private final TaskRecording.@Nullable Dependencies dependencies;
+  private final TaskMemory memory;
+  private final Consumer<String> differences;
+  private final Set<String> reported = ConcurrentHashMap.newKeySet();
   private final Instant deadline = Instant.now().plus(Duration.ofDays(1));
   private final WorkerValues values = new WorkerValues();
   private @Nullable LocalCluster cluster;
 
-  ReplayContext(TaskSummary summary) {
-    this.summary = summary;
+  /**
+   * Creates the context of a recorded task.
+   *
+   * @param differences is told once of each thing that the task gets, and that is not as it was
+   */
+  ReplayContext(TaskRecording recording, TaskMemory memory, Consumer<String> differences) {
+    this.summary = recording.summary();
+    this.dependencies = recording.dependencies();
+    this.memory = memory;
+    this.differences = differences;
+  }
+
+  void report(String difference) {
+    if (reported.add(difference)) {
+      differences.accept(difference);
+    }
   }
 
   @Override
@@ -61,6 +85,7 @@ final class ReplayContext implements TaskContext, AutoCloseable {
 
   @Override
   public ExecutionEngine engine() {
+    report("nested tasks run on a new local node, which has none of the cluster's data");
     return cluster().engine();
   }
 
@@ -73,9 +98,35 @@ final class ReplayContext implements TaskContext, AutoCloseable {
       ComputationCopier unshared = (own, _) -> new ComputationCopier.Lease(own, () -> {});
       return type.cast(unshared);
     }
-    return type == ProgramEnvironment.class
-        ? type.cast(ProgramEnvironment.EMPTY)
-        : cluster().service(type);
+    if (type == TaskMemory.class) {
+      return type.cast(memory);
+    }
+    if (type == ProgramEnvironment.class) {
+      reportEnvironment();
+      return type.cast(ProgramEnvironment.EMPTY);
+    }
+    report(
+        type == StateManager.class
+            ? "replicated state is empty, because it belongs to a new local node"
+            : "the service %s has none of the cluster's data, because it belongs to a new local node"
+                .formatted(type.getSimpleName()));
+    return cluster().service(type);
+  }
+
+  /** Values are not recorded, because they may be secrets. The task gets those of this process. */
+  private void reportEnvironment() {
+    if (dependencies == null) {
+      report("the program's system properties and environment variables are missing");
+      return;
+    }
+    dependencies.properties().stream()
+        .filter(name -> System.getProperty(name) == null)
+        .map("the program's system property %1$s is missing; pass it with -D%1$s=VALUE"::formatted)
+        .forEach(this::report);
+    dependencies.variables().stream()
+        .filter(name -> System.getenv(name) == null)
+        .map("the program's environment variable %s is missing; set it for the replay"::formatted)
+        .forEach(this::report);
   }
 
   private synchronized LocalCluster cluster() {

@@ -412,11 +412,13 @@ final class SharedResultsTest {
   }
 
   @Test
-  void replayRefusesATaskWithDependencies(@TempDir Path directory) throws IOException {
+  void replayRefusesATaskWhoseDependenciesAnEarlierReleaseHasNotRecorded(@TempDir Path directory)
+      throws IOException {
     var summary = new TaskSummary("t-1-2", "local-1", 1, 0, "reader", "", "");
     var code =
         new TaskRecording.Code(List.of(), "", NodeSettings.defaults().kernel().serialization());
-    var recording = new TaskRecording(summary, new byte[0], new byte[0], Map.of(), code, true);
+    var recording =
+        new TaskRecording(summary, new byte[0], new byte[0], Map.of(), code, true, null);
     Path file = Files.write(directory.resolve("task"), recording.toBytes());
 
     assertThatThrownBy(Replay.of(file)::run)

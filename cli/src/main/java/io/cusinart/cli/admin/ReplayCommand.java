@@ -6,12 +6,10 @@ import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.options.CommandJvm;
 import io.cusinart.cli.options.JvmTuning;
-import io.cusinart.cli.options.ProgramFailure;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.Replay;
 import io.cusinart.core.datadir.TemporaryDirectory;
-import io.cusinart.core.internal.code.BuildClassLoader;
 import io.cusinart.core.internal.code.CodeFile;
 import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.internal.debug.TaskRecording;
@@ -22,16 +20,15 @@ import io.cusinart.testkit.process.ShutdownGuard;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.Stack;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +47,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     preprocessor = ReplayCommand.ExpandedWildcards.class,
     description =
-        "Runs a failed or running task again on this machine, with its exact input. Without TASK, lists the latest failed tasks.")
+        "Runs a failed or running task again on this machine, with its exact input. To test a fix, pass the edited .java file with --lib. Without TASK, lists the latest failed tasks.")
 public final class ReplayCommand implements Callable<Integer> {
   private static final int MAX_LISTED = 20;
   private static final int MAX_FAILURE_CHARS = 120;
@@ -74,6 +71,19 @@ public final class ReplayCommand implements Callable<Integer> {
       description =
           "Waits for a Java debugger at this loopback port before it runs the task; 0 picks a free one.")
   private @Nullable Integer debugPort;
+
+  @Option(
+      names = "-D",
+      paramLabel = "KEY=VALUE",
+      mapFallbackValue = "",
+      description = "A system property for the task; may be repeated.")
+  private Map<String, String> properties = new LinkedHashMap<>();
+
+  /**
+   * The build with which the task of a file ran, as this command passes it on to a debugged JVM.
+   */
+  @Option(names = "--original-build", hidden = true)
+  private List<Path> originalBuild = new ArrayList<>();
 
   @Mixin private ClassPathOption libraries = new ClassPathOption();
   @Mixin private Endpoint endpoint = new Endpoint();
@@ -108,12 +118,18 @@ public final class ReplayCommand implements Callable<Integer> {
     if (debugPort != null && (debugPort < 0 || debugPort > 65_535)) {
       throw new IllegalArgumentException("--debug must be 0 to 65535 but is " + debugPort);
     }
+    if (properties.containsKey("")) {
+      throw new IllegalArgumentException("-D needs the name of a property, as in -Dkey=value");
+    }
     if (task == null) {
       return listFailures();
     }
     try {
       boolean isId = task.startsWith("t-") && !Files.exists(Path.of(task));
-      return isId ? fetch(TaskId.parse(task)) : run(Path.of(task), libraries.entries());
+      Path directory = TemporaryDirectory.deleteOnExit(TemporaryDirectory.create());
+      return isId
+          ? fetch(TaskId.parse(task), directory)
+          : run(Path.of(task), originalBuild, directory);
     } catch (IOException failed) {
       throw new UncheckedIOException("the task cannot be saved or started: " + failed, failed);
     }
@@ -130,7 +146,7 @@ public final class ReplayCommand implements Callable<Integer> {
                 .limit(MAX_LISTED)
                 .toList();
     if (failures.isEmpty()) {
-      out.println("no task has thrown an exception since the workers started");
+      out.println("no task has thrown an exception or timed out since the workers started");
       return ExitStatus.DONE;
     }
     out.printf(ROW, "TASK", "NODE", "AGO", "COMPUTATION", "EXCEPTION");
@@ -147,9 +163,8 @@ public final class ReplayCommand implements Callable<Integer> {
     return ExitStatus.DONE;
   }
 
-  private int fetch(TaskId id) throws IOException, InterruptedException {
+  private int fetch(TaskId id, Path directory) throws IOException, InterruptedException {
     TaskDownload download = TaskDownload.find(endpoint, id, spec.commandLine().getErr());
-    Path directory = TemporaryDirectory.deleteOnExit(TemporaryDirectory.create());
     Path file = download.saveRecording(directory.resolve(id + ".cusinart"));
     List<CodeFile> build = TaskRecording.read(file).code().files();
     if (saved != null) {
@@ -159,42 +174,46 @@ public final class ReplayCommand implements Callable<Integer> {
           .printf("saved %s; run it with Replay.of(Path.of(\"%s\")).run()%n", id, saved);
       return ExitStatus.DONE;
     }
-    List<Path> entries = libraries.entries();
-    return run(file, entries.isEmpty() ? download.saveBuild(build, directory) : entries);
+    return run(file, saveBuild(download, build, directory), directory);
   }
 
-  private int run(Path file, List<Path> classPath) throws IOException, InterruptedException {
+  /** A build that {@code --lib} replaces serves only for comparison, so it may be gone. */
+  private List<Path> saveBuild(TaskDownload download, List<CodeFile> build, Path directory)
+      throws IOException {
+    boolean replaced = !libraries.entriesWithoutSources().isEmpty();
+    try {
+      return download.saveBuild(build, directory);
+    } catch (RuntimeFailure gone) {
+      if (replaced) {
+        return List.of();
+      }
+      throw gone;
+    }
+  }
+
+  private int run(Path file, List<Path> build, Path directory)
+      throws IOException, InterruptedException {
     TaskRecording recording = TaskRecording.read(file);
+    PrintWriter err = spec.commandLine().getErr();
+    ReplayClassPath classPath = ReplayClassPath.of(build, libraries, directory, err);
     if (debugPort != null) {
       return runUnderDebugger(file, classPath, debugPort);
     }
-    ClassLoader own = ReplayCommand.class.getClassLoader();
-    // A shipped build was isolated from the runtime's libraries, and the jars of --lib were not.
-    Thread.currentThread()
-        .setContextClassLoader(
-            recording.code().files().isEmpty()
-                ? new URLClassLoader(BuildClassLoader.urlsOf(classPath), own)
-                : new BuildClassLoader(classPath, own, Set.of()));
-    ProgramLogging.enable(Thread.currentThread().getContextClassLoader());
-    TaskSummary summary = recording.summary();
-    PrintWriter err = spec.commandLine().getErr();
-    err.printf("replaying %s of %s (%s)%n", summary.task(), summary.node(), summary.computation());
-    try {
-      spec.commandLine().getOut().println("result: " + Replay.of(file).run());
-      return ExitStatus.DONE;
-    } catch (RuntimeFailure.Invalid invalid) {
-      throw invalid;
-    } catch (Exception thrown) { // from the task's body; the JVM prints an Error itself
-      ProgramFailure.print(thrown, err);
-      return ExitStatus.FAILED;
-    }
+    properties.forEach(System::setProperty);
+    ClassLoader loader = classPath.createLoader(!recording.code().files().isEmpty());
+    Thread.currentThread().setContextClassLoader(loader);
+    ProgramLogging.enable(loader);
+    return new ReplayRun(recording.summary(), spec.commandLine().getOut(), err)
+        .run(Replay.of(file), classPath);
   }
 
   /** Runs this command again in a JVM with a JDWP agent, which prints its port and waits. */
-  private static int runUnderDebugger(Path file, List<Path> classPath, int port)
+  private int runUnderDebugger(Path file, ReplayClassPath classPath, int port)
       throws IOException, InterruptedException {
     var arguments = new ArrayList<>(List.of("replay", file.toAbsolutePath().toString()));
-    classPath.forEach(entry -> arguments.addAll(List.of("--lib", entry.toString())));
+    classPath.entries().forEach(entry -> arguments.addAll(List.of("--lib", entry.toString())));
+    classPath.original().forEach(entry -> arguments.add("--original-build=" + entry));
+    properties.forEach((key, value) -> arguments.add("-D" + key + "=" + value));
     JavaCommand command =
         CommandJvm.create()
             .unwatched()

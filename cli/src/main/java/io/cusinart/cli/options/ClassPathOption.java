@@ -24,4 +24,21 @@ public final class ClassPathOption {
   public List<Path> entries() {
     return LibraryPaths.expand(values);
   }
+
+  /** Returns the {@linkplain #entries entries} for a command that also takes source files. */
+  public List<Path> entriesWithoutSources() {
+    return LibraryPaths.expand(
+        values.stream().filter(each -> !LibOption.isSource(Path.of(each))).toList());
+  }
+
+  /**
+   * Returns the source files.
+   *
+   * @throws RuntimeFailure.Invalid if one does not exist
+   */
+  public List<Path> sources() {
+    List<Path> sources = values.stream().map(Path::of).filter(LibOption::isSource).toList();
+    sources.forEach(LibOption::requireJarOrSource);
+    return sources;
+  }
 }

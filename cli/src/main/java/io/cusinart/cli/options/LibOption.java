@@ -75,11 +75,11 @@ public final class LibOption {
             : TemporaryDirectory.create());
   }
 
-  private static boolean isSource(Path file) {
+  static boolean isSource(Path file) {
     return file.toString().toLowerCase(Locale.ROOT).endsWith(".java");
   }
 
-  private static void requireJarOrSource(Path file) {
+  static void requireJarOrSource(Path file) {
     if (Files.isDirectory(file)) {
       throw new RuntimeFailure.Invalid(
           "--lib %s is a folder; name the .java file instead, or pack the folder with `jar cf app.jar -C %s .`"

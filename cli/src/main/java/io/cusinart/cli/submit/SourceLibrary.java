@@ -7,6 +7,7 @@ import io.cusinart.core.internal.code.BuildClassLoader;
 import io.cusinart.core.services.NodePlugin;
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.lang.reflect.Modifier;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -39,11 +40,7 @@ public final class SourceLibrary implements LibOption.Compiler {
   @Override
   public void compile(Path source, List<Path> libraries, Path jar) throws IOException {
     Path classes = jar.resolveSibling("classes");
-    List<String> names =
-        new SourceCompiler(source, libraries, classes, command.commandLine().getErr())
-            .compile()
-            .orElseThrow(() -> new RuntimeFailure.Invalid(source + " does not compile"));
-    SerializerIndex.write(classes, libraries);
+    List<String> names = compileClasses(source, libraries, classes, command.commandLine().getErr());
     Path services = Files.createDirectories(classes.resolve("META-INF/services"));
     List<Path> classPath = Stream.concat(Stream.of(classes), libraries.stream()).toList();
     Files.write(
@@ -53,6 +50,21 @@ public final class SourceLibrary implements LibOption.Compiler {
     }
     pack(classes, jar);
     TemporaryDirectory.delete(classes);
+  }
+
+  /**
+   * Compiles a source file into a folder, and returns the names of its classes.
+   *
+   * @throws RuntimeFailure.Invalid if it has errors, which are printed
+   */
+  public static List<String> compileClasses(
+      Path source, List<Path> libraries, Path classes, PrintWriter err) throws IOException {
+    List<String> names =
+        new SourceCompiler(source, libraries, classes, err)
+            .compile()
+            .orElseThrow(() -> new RuntimeFailure.Invalid(source + " does not compile"));
+    SerializerIndex.write(classes, libraries);
+    return names;
   }
 
   private List<String> findPlugins(Path source, List<String> names, List<Path> classPath)

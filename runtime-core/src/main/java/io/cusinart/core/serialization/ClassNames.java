@@ -1,6 +1,7 @@
 package io.cusinart.core.serialization;
 
 import com.esotericsoftware.kryo.io.Output;
+import io.cusinart.core.internal.schemas.EditedLambdas;
 import io.cusinart.core.serialization.GenericValue.MissingClass;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ final class ClassNames {
   private final ApplicationClasses classes;
   private final ToLongFunction<Class<?>> fingerprintOf;
   private final SchemaResolver schemas;
+  private final Predicate<Class<?>> mayBeEdited;
   private final Map<Class<?>, Name> byClass = new HashMap<>();
   private final Map<Long, Name> byFingerprint = new HashMap<>();
   private final List<Name> read = new ArrayList<>();
@@ -40,9 +43,24 @@ final class ClassNames {
 
   ClassNames(
       ApplicationClasses classes, ToLongFunction<Class<?>> fingerprintOf, SchemaResolver schemas) {
+    this(classes, fingerprintOf, schemas, _ -> false);
+  }
+
+  private ClassNames(
+      ApplicationClasses classes,
+      ToLongFunction<Class<?>> fingerprintOf,
+      SchemaResolver schemas,
+      Predicate<Class<?>> mayBeEdited) {
+    this.mayBeEdited = mayBeEdited;
     this.schemas = schemas;
     this.classes = classes;
     this.fingerprintOf = fingerprintOf;
+  }
+
+  /** Returns a table of the classes that declare lambdas. Only a replay reads another version. */
+  static ClassNames ofCapturingClasses(ApplicationClasses classes) {
+    return new ClassNames(
+        classes, ClassFingerprint::ofFile, new SchemaResolver(), EditedLambdas::areAcceptedFor);
   }
 
   /** The encoded name of a class and its index in the message that it was last written to. */
@@ -198,7 +216,9 @@ final class ClassNames {
           .orElseThrow(() -> notFound(fingerprint, name));
     }
     Name here = of(type);
-    if (fingerprint != here.fingerprint && !schemas.resolve(fingerprint, type)) {
+    if (fingerprint != here.fingerprint
+        && !schemas.resolve(fingerprint, type)
+        && !mayBeEdited.test(type)) {
       ApplicationClasses.requireSupportedMembers(type);
       throw new IncompatibleClassException(
           fingerprint,

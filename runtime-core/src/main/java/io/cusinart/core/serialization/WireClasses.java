@@ -101,8 +101,7 @@ final class WireClasses implements ClassResolver {
     this.serializers = serializers;
     this.classes = new ApplicationClasses(serializers.loader());
     this.names = new ClassNames(classes, ClassFingerprint::of, schemas);
-    // The class of a lambda has no schema, and no other version of it can be read.
-    this.capturingClasses = new ClassNames(classes, ClassFingerprint::ofFile, new SchemaResolver());
+    this.capturingClasses = ClassNames.ofCapturingClasses(classes);
     this.path = path;
     this.lambdas =
         new Registration(Object.class, new LambdaSerializer(path, this, policy), -LAMBDA);

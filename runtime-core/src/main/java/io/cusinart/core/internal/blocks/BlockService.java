@@ -331,6 +331,14 @@ public final class BlockService implements InputLoader {
     return inputs.borrow(ref);
   }
 
+  /**
+   * Returns the pins of the inputs that a running task has {@linkplain #load loaded}. The caller
+   * must not close them.
+   */
+  public List<PinnedPart> findLoaded(byte[] locations) {
+    return decode(locations).stream().map(each -> inputs.find(each.ref())).toList();
+  }
+
   /** Returns a result without parts, or an {@link Iterable} of the elements of a part. */
   public @Nullable Object decode(PinnedPart part, UserObjectCodec valueCodec) {
     if (part.location().partCount() > 0) {

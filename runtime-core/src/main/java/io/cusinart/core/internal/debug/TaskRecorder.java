@@ -5,7 +5,10 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.execution.TaskSnapshot;
+import io.cusinart.core.internal.blocks.PinnedPart;
+import io.cusinart.core.internal.blocks.RecordedResults;
 import io.cusinart.core.internal.code.LoadedBuild;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -24,7 +27,9 @@ import java.util.Set;
  */
 public final class TaskRecorder {
   private static final int OVERHEAD_BYTES = 512;
+  private static final int ENTRY_BYTES = 200;
   private static final int MAX_TASKS = 10_000;
+  private static final byte[] NO_BYTES = {};
 
   private static final ClassValue<String> CLASS_HASHES =
       new ClassValue<>() {
@@ -34,13 +39,25 @@ public final class TaskRecorder {
         }
       };
 
-  /** Returns the cached shared values that a task may have used, by id. */
-  public interface SharedValueFinder {
-    /** Returns the values of the task's submitter and program that this codec has decoded. */
-    Map<Long, Object> find(TaskSnapshot task, UserObjectCodec codec);
+  /** The data on a worker that a running task has used. */
+  public interface Sources {
+    /**
+     * Returns the cached values of the task's submitter and program that this codec has decoded.
+     */
+    Map<Long, Object> sharedValuesOf(TaskSnapshot task, UserObjectCodec codec);
+
+    /** Returns the shared results that the task depends on. */
+    default List<PinnedPart> resultsOf(TaskSnapshot task) {
+      return List.of();
+    }
+
+    /** Returns the environment of the task's program, if a task has asked for it. */
+    default ProgramEnvironment environmentOf(TaskSnapshot task) {
+      return ProgramEnvironment.EMPTY;
+    }
   }
 
-  /** An encoded shared value, with the number of recordings that contain it. */
+  /** An encoded shared value or result, with the number of recordings that contain it. */
   private static final class SharedCopy {
     final byte[] bytes;
     int users;
@@ -52,7 +69,7 @@ public final class TaskRecorder {
 
   private final String node;
   private final UserObjectCodec own;
-  private final SharedValueFinder finder;
+  private final Sources sources;
   private final long maxBytes;
 
   // Guarded by this object.
@@ -62,18 +79,18 @@ public final class TaskRecorder {
   private long bytes;
 
   /** Creates the recorder of a worker. */
-  public TaskRecorder(String node, UserObjectCodec own, SharedValueFinder finder, long maxBytes) {
+  public TaskRecorder(String node, UserObjectCodec own, Sources sources, long maxBytes) {
     this.node = node;
     this.own = own;
-    this.finder = finder;
+    this.sources = sources;
     this.maxBytes = maxBytes;
   }
 
-  /** Keeps a failed task unless it is too large, and drops the oldest ones beyond the limit. */
+  /**
+   * Keeps a failed task, and drops the oldest ones beyond the limit. Of one that is too large, it
+   * keeps only the failure.
+   */
   public synchronized void recordFailure(TaskSnapshot task, Reply.Flaw flaw) {
-    if (task.request().computation().size() + (long) task.input().size() > maxBytes / 2) {
-      return;
-    }
     String failure = flaw.message().isEmpty() ? flaw.type() : flaw.type() + ": " + flaw.message();
     TaskRecording recording = record(task, failure, flaw.stack());
     recording
@@ -106,6 +123,7 @@ public final class TaskRecorder {
     return OVERHEAD_BYTES
         + (long) recording.computation().length
         + recording.input().length
+        + (long) ENTRY_BYTES * recording.shared().size()
         + 2L * (summary.failure().length() + summary.stack().length());
   }
 
@@ -126,13 +144,46 @@ public final class TaskRecorder {
             build instanceof LoadedBuild loaded ? loaded.files() : List.of(),
             CLASS_HASHES.get(task.computation()),
             own.settings());
+    List<PinnedPart> results = sources.resultsOf(task);
+    long size =
+        task.request().computation().size()
+            + (long) task.input().size()
+            + results.stream().mapToLong(each -> each.location().size()).sum();
+    // A running task is not kept, so only a copy of its shared results would take more memory.
+    if (size > maxBytes / 2 && !(failure.isEmpty() && results.isEmpty())) {
+      return new TaskRecording(
+          summary, NO_BYTES, NO_BYTES, Map.of(), code, true, dependenciesOf(task, List.of(), size));
+    }
+    Map<String, byte[]> shared = encodeShared(task, build == null ? own : build.codecs().values());
     return new TaskRecording(
         summary,
         task.request().computation().bytes(),
         task.input().bytes(),
-        encodeShared(task, build == null ? own : build.codecs().values()),
+        withResults(shared, results),
         code,
-        task.request().originOrNone().inputs() != null);
+        !results.isEmpty(),
+        dependenciesOf(task, results, 0));
+  }
+
+  private Map<String, byte[]> withResults(Map<String, byte[]> values, List<PinnedPart> results) {
+    var all = new HashMap<>(values);
+    for (PinnedPart result : results) {
+      String key = RecordedResults.Part.of(result.location()).key();
+      SharedCopy known = sharedCopies.get(key);
+      all.put(key, known == null ? RecordedResults.contentOf(result, own) : known.bytes);
+    }
+    return all;
+  }
+
+  private TaskRecording.Dependencies dependenciesOf(
+      TaskSnapshot task, List<PinnedPart> results, long omittedBytes) {
+    ProgramEnvironment environment = sources.environmentOf(task);
+    return new TaskRecording.Dependencies(
+        results.stream().map(each -> RecordedResults.Part.of(each.location())).toList(),
+        environment.variables().keySet().stream().sorted().toList(),
+        environment.properties().keySet().stream().sorted().toList(),
+        omittedBytes,
+        maxBytes / 2);
   }
 
   /** Returns the name of a computation for people. */
@@ -144,7 +195,7 @@ public final class TaskRecorder {
   /** Encodes the shared values that fit into half of the limit. Each is encoded only once. */
   private Map<String, byte[]> encodeShared(TaskSnapshot task, UserObjectCodec codec) {
     var encoded = new HashMap<String, byte[]>();
-    Map<Long, Object> values = finder.find(task, codec);
+    Map<Long, Object> values = sources.sharedValuesOf(task, codec);
     long room = maxBytes / 2;
     for (Map.Entry<Long, Object> each : values.entrySet()) {
       if (oversized.contains(each.getKey())) {

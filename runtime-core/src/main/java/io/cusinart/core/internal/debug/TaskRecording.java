@@ -3,6 +3,7 @@ package io.cusinart.core.internal.debug;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.blocks.RecordedResults;
 import io.cusinart.core.internal.code.CodeFile;
 import io.cusinart.core.records.RecordFormat;
 import io.cusinart.core.records.RecordMappingException;
@@ -20,13 +21,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that is needed to run a task again. Immutable by convention.
  *
- * @param shared the encoded shared values, by their ids in decimal
+ * @param shared the encoded shared values, by their ids in decimal, and the contents of the shared
+ *     results, by their keys
  * @param code the classes with which the task ran
- * @param dependent whether the task depends on shared results, which are not recorded
+ * @param dependent whether the task needs its {@code dependencies}; earlier releases refuse it then
+ * @param dependencies null if a worker of an earlier release has recorded the task
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record TaskRecording(
@@ -35,7 +39,8 @@ public record TaskRecording(
     byte[] input,
     Map<String, byte[]> shared,
     Code code,
-    boolean dependent) {
+    boolean dependent,
+    @Nullable Dependencies dependencies) {
 
   /** The first bytes of a file. The last one is the version of the format. */
   private static final byte[] SIGNATURE = "cusinart-task\1".getBytes(UTF_8);
@@ -48,6 +53,22 @@ public record TaskRecording(
    */
   public record Code(List<CodeFile> files, String classHash, SerializationSettings serialization) {}
 
+  /**
+   * What a task had besides its computation and its input.
+   *
+   * @param results the shared results that it depends on
+   * @param variables the names of its program's environment variables, whose values may be secrets
+   * @param properties the names of its program's system properties
+   * @param omittedBytes the size of the task with its shared results, if it exceeds {@code
+   *     maxBytes} and was not recorded; otherwise 0
+   */
+  public record Dependencies(
+      List<RecordedResults.Part> results,
+      List<String> variables,
+      List<String> properties,
+      long omittedBytes,
+      long maxBytes) {}
+
   /** Creates the recording of a task that depends on no shared result. */
   public TaskRecording(
       TaskSummary summary,
@@ -55,7 +76,7 @@ public record TaskRecording(
       byte[] input,
       Map<String, byte[]> shared,
       Code code) {
-    this(summary, computation, input, shared, code, false);
+    this(summary, computation, input, shared, code, false, null);
   }
 
   /** Returns the class that declares a lambda, or else the class itself. */

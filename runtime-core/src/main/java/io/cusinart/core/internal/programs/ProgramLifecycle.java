@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
@@ -107,6 +108,14 @@ final class ProgramLifecycle {
    */
   ProgramEnvironment environmentOf(long program) {
     return ThinClients.callPatiently(kernel, program, () -> awaitEnvironment(program));
+  }
+
+  /** Returns the environment of a client, or an empty one unless it has arrived. */
+  ProgramEnvironment fetchedEnvironmentOf(long program) {
+    CompletableFuture<ProgramEnvironment> reply = environments.get(program);
+    return reply != null && reply.state() == Future.State.SUCCESS
+        ? reply.resultNow()
+        : ProgramEnvironment.EMPTY;
   }
 
   private ProgramEnvironment awaitEnvironment(long program) {

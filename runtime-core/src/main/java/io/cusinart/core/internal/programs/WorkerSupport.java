@@ -27,21 +27,15 @@ import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.security.AuditLog;
 import io.cusinart.core.security.PeerIdentity;
-import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
-import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 
 /** The services of a worker for the programs whose tasks it runs. Thread-safe. */
 public final class WorkerSupport implements TaskScopes {
@@ -99,7 +93,7 @@ public final class WorkerSupport implements TaskScopes {
         new TaskRecorder(
             kernel.membership().now().self().id().value(),
             worker.codec(),
-            this::findSharedValues,
+            new RecordedSources(kernel, worker.shared(), programs),
             Math.min(MAX_RECORDED_BYTES, kernel.maxHeapBytes() / HEAP_FRACTION));
     var _ =
         kernel
@@ -183,17 +177,6 @@ public final class WorkerSupport implements TaskScopes {
   /** Returns the sample of the attempts that this worker has run. */
   public AttemptHistory history() {
     return history;
-  }
-
-  private Map<Long, Object> findSharedValues(TaskSnapshot task, UserObjectCodec codec) {
-    MembershipView view = worker.kernel().membership().now();
-    Set<String> owners =
-        LongStream.of(task.id().submitter(), task.request().originOrNone().programOf(task.id()))
-            .boxed()
-            .flatMap(incarnation -> view.member(incarnation).stream())
-            .map(PeerId::toString)
-            .collect(Collectors.toSet());
-    return worker.shared().cachedValues(owners, codec);
   }
 
   /** Returns the spawned actors. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.api.Priority;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.Replay;
 import io.cusinart.core.execution.TaskSnapshot;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
@@ -54,14 +55,23 @@ final class TaskRecorderTest {
   @Test
   void theLatestFailuresAreKeptWithOneCopyOfTheirSharedValue() {
     IntStream.range(0, 100).forEach(n -> fail(n, 10_000));
-    TaskId oversized = fail(100, 60_000);
 
     assertThat(recorder.latest(100))
         .hasSize(7)
         .first()
         .extracting(TaskSummary::task)
         .isEqualTo(new TaskId(1, 99).toString());
-    assertThat(recorder.find(oversized)).isEmpty();
+  }
+
+  @Test
+  void theReplayOfATaskThatIsTooLargeNamesItsSizeAndTheLimit(@TempDir Path directory)
+      throws IOException {
+    TaskRecording kept = recorder.find(fail(1, 60_000)).orElseThrow();
+    Replay replay = Replay.of(Files.write(directory.resolve("task"), kept.toBytes()));
+
+    assertThat(kept.input()).isEmpty();
+    assertThat(replay.failure()).contains("java.lang.Error: boom");
+    assertThatThrownBy(replay::run).hasMessageContainingAll("60000 bytes", "50000 bytes", "--heap");
   }
 
   @Test
