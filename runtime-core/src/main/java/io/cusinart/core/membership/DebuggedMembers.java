@@ -5,8 +5,8 @@ import java.util.Set;
 
 /**
  * The nodes of {@code cusinart up --debug}. A debugger may suspend them for any time, so they are
- * not removed for being unreachable while their process exists. They announce its id as a role,
- * which works because all members of such a cluster run on one machine.
+ * not removed for being unreachable, and keep their tasks, while their process exists. They
+ * announce its id as a role, which works because all members of such a cluster run on one machine.
  */
 public final class DebuggedMembers {
   /** The system property that marks a node's process. */
@@ -25,7 +25,7 @@ public final class DebuggedMembers {
   /** Tests if a member with these roles may be suspended by a debugger. */
   static boolean mayBeSuspended(Set<String> roles) {
     return roles.stream()
-        .filter(role -> role.matches(ROLE + "[0-9]{1,18}"))
+        .filter(role -> role.startsWith(ROLE) && role.matches(ROLE + "[0-9]{1,18}"))
         .anyMatch(
             role -> ProcessHandle.of(Long.parseLong(role.substring(ROLE.length()))).isPresent());
   }

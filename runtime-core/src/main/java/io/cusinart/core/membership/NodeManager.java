@@ -326,14 +326,27 @@ public final class NodeManager implements NodeDirectory {
     interrupted = Set.copyOf(workers);
   }
 
-  /** Returns those of these workers against which there is no other evidence than their silence. */
+  /**
+   * Returns those of these workers against which there is no other evidence than their silence, and
+   * the {@link #debugged} ones. Their tasks should wait for them.
+   */
   public Set<Long> interrupted() {
     if (interrupted.isEmpty()) {
-      return Set.of();
+      return debugged();
     }
     var workers = new HashSet<>(interrupted);
     workers.removeAll(suspectedFor(Set.of(Suspicion.UNREACHABLE, Suspicion.DISCONNECTED)));
+    workers.addAll(debugged());
     return workers;
+  }
+
+  /** Returns the {@link DebuggedMembers} whose processes exist and refuse no connections. */
+  public Set<Long> debugged() {
+    return snapshot().stream()
+        .filter(each -> DebuggedMembers.mayBeSuspended(each.roles()))
+        .map(each -> each.info().incarnation())
+        .filter(each -> !suspicionsOf(each).contains(Suspicion.DISCONNECTED))
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Returns the suspicions against an incarnation; empty if it is not known. */

@@ -29,6 +29,7 @@ final class SuspicionDeadline {
     Set<Long> cutOff = nodes.suspectedFor(Set.of(Suspicion.UNHEALTHY));
     if (!cutOff.isEmpty()) {
       cutOff.removeAll(nodes.suspectedFor(Set.of(Suspicion.UNREACHABLE, Suspicion.SILENT)));
+      cutOff.removeAll(nodes.debugged());
     }
     sinceNanos.keySet().retainAll(cutOff);
     long timeoutNanos = TIMEOUT.toNanos() * nodes.slowdown();

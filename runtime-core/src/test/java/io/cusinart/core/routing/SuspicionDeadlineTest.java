@@ -31,6 +31,20 @@ final class SuspicionDeadlineTest {
   }
 
   @Test
+  void workerThatADebuggerMayHaveSuspendedIsNotGivenUp() {
+    var nodes = new NodeManager();
+    nodes.register(
+        new NodeInfo(new NodeId("n"), 1, "h:1", Set.of(), true, NodeState.UP),
+        "",
+        Set.of("cusinart-debugged-" + ProcessHandle.current().pid()));
+    nodes.suspect(1, Suspicion.UNHEALTHY);
+    var deadline = new SuspicionDeadline();
+
+    assertThat(deadline.update(nodes, 0)).isEmpty();
+    assertThat(deadline.update(nodes, TIMEOUT)).isEmpty();
+  }
+
+  @Test
   void overloadedNodeWaitsLonger() {
     var nodes = new NodeManager();
     nodes.register(new NodeInfo(new NodeId("n"), 1, "h:1", Set.of(), true, NodeState.UP), "");

@@ -222,7 +222,11 @@ final class LeaseHolder {
       // Without workers there is no lease to lose, and the client waits for new ones.
       heardNanos = clock.now();
     } else if (clock.hasPassed(removeAfter, heardNanos)) {
-      lose("no worker has answered for %s s".formatted(removeAfter.toSeconds()));
+      Duration limit =
+          nodes.debugged().isEmpty() ? removeAfter : LeaseTimes.lengthOf(true, removeAfter);
+      if (clock.hasPassed(limit, heardNanos)) {
+        lose("no worker has answered for %s s".formatted(limit.toSeconds()));
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import io.cusinart.core.facts.Fact;
 import io.cusinart.core.internal.leases.LeaseMessage.OpenStream;
 import io.cusinart.core.internal.leases.LeaseMessage.Refused;
 import io.cusinart.core.internal.leases.LeaseMessage.Request;
+import io.cusinart.core.membership.DebuggedMembers;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.services.PeerClient;
@@ -79,6 +80,10 @@ public final class LeaseService implements AutoCloseable {
     var terms = new LeaseTable.Terms(cluster, removeAfter, () -> streams.settings().maxAccepted());
     this.grantor = LeaseGrantor.create(terms, nodes, System::nanoTime, this::call);
     this.listening = nodes.onChange(_ -> onNodesChanged());
+    if (Boolean.getBoolean(DebuggedMembers.PROPERTY)) {
+      // A worker that is stepped through does not run for long enough to accept a new connection.
+      streams.announcePauses(LeaseTimes.DEBUGGER_LEASE);
+    }
     var _ = streams.registerForAll(LeaseCodec.MAGIC, this::accept);
   }
 

@@ -16,7 +16,7 @@ final class LeaseTimes {
   /** The time for a client to reconnect after its stream was closed, and the shortest lease. */
   static final Duration RESET_GRACE = Duration.ofSeconds(6);
 
-  /** The shortest lease of a client that a debugger may suspend. */
+  /** The shortest lease of a client if a debugger may suspend it or one of its workers. */
   static final Duration DEBUGGER_LEASE = Duration.ofMinutes(10);
 
   private LeaseTimes() {}

@@ -46,9 +46,16 @@ final class LeaseSimulation {
 
   private final Map<String, Worker> byAddress = new HashMap<>();
   private final Map<Long, Worker> byIncarnation = new HashMap<>();
+  private final Set<String> workerRoles;
   private long incarnations;
 
   LeaseSimulation(Random random, int workers) {
+    this(random, workers, Set.of());
+  }
+
+  LeaseSimulation(Random random, int workers, Set<String> furtherRoles) {
+    this.workerRoles = new HashSet<>(furtherRoles);
+    workerRoles.addAll(Set.of(MemberRoles.LEASES, PROFILE.toRole()));
     this.hosts = new SimulatedHosts(random);
     IntStream.range(0, workers).forEach(each -> startWorker("w" + each));
     runFor(1);
@@ -127,7 +134,7 @@ final class LeaseSimulation {
     }
 
     private void register(Worker member) {
-      nodes.register(member.info, "", Set.of(MemberRoles.LEASES, PROFILE.toRole()));
+      nodes.register(member.info, "", workerRoles);
     }
 
     private void learn(Runnable change) {
