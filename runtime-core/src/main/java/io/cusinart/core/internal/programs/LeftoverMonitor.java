@@ -156,11 +156,13 @@ final class LeftoverMonitor {
   private List<ThreadWatch.Suspect> findSuspects() {
     knownPools.removeIf(each -> each.attemptCount() == 0 && each.stuckAttempts().isEmpty());
     currentPools.get().ifPresent(knownPools::add);
+    var suspended = new SuspendedThreads();
     return Stream.concat(
             knownPools.stream()
                 .flatMap(each -> each.stuckAttempts().stream())
                 .flatMap(each -> ThreadWatch.Suspect.of(each).stream()),
             remains.threads().stream().map(ThreadWatch.Suspect::of))
+        .filter(each -> !suspended.contains(each.thread()))
         .toList();
   }
 
