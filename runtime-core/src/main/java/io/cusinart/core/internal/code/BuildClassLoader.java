@@ -147,7 +147,11 @@ public sealed class BuildClassLoader extends URLClassLoader permits ShippedClass
    */
   @Override
   public @Nullable InputStream getResourceAsStream(String name) {
-    URL url = getResource(name);
+    return open(getResource(name));
+  }
+
+  /** Opens a resource without the JDK's cache of jars. Returns null if it cannot be read. */
+  static @Nullable InputStream open(@Nullable URL url) {
     if (url == null) {
       return null;
     }

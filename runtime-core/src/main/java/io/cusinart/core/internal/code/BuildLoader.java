@@ -2,6 +2,7 @@ package io.cusinart.core.internal.code;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.execution.TaskScopes;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
@@ -119,6 +120,7 @@ public final class BuildLoader {
     }
     if (created.get()) {
       registerProviders(build);
+      warnOfEditedPlugins(build);
     }
     if (worker.kernel().membership().now().member(program.incarnation()).isEmpty()) {
       // The program has ended during the transfer.
@@ -157,6 +159,13 @@ public final class BuildLoader {
         build.release();
       }
     }
+  }
+
+  private void warnOfEditedPlugins(LoadedBuild build) {
+    Optional<TaskScopes> scopes = worker.kernel().findService(TaskScopes.class);
+    EditedPlugins.describe(build.loader(), worker.services().get())
+        .ifPresent(text ->
+            scopes.ifPresent(each -> each.warnProgram(build.program(), "edited plugin", text)));
   }
 
   /** Unloads the builds of a program as soon as their tasks have ended. Does not block. */

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +20,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceTypes {
   private final Set<Type> visited = new HashSet<>();
-  private final Set<String> names = new HashSet<>();
+  private final Set<Class<?>> classes = new HashSet<>();
 
   private ServiceTypes() {}
 
   static Set<String> namesOf(Collection<Class<?>> services) {
+    return classesOf(services).stream().map(Class::getName).collect(Collectors.toSet());
+  }
+
+  static Set<Class<?>> classesOf(Collection<Class<?>> services) {
     var types = new ServiceTypes();
     services.forEach(types::add);
-    return types.names;
+    return types.classes;
   }
 
   private void add(@Nullable Type type) {
@@ -63,7 +68,7 @@ final class ServiceTypes {
         || BuildClassLoader.isApi(type.getName())) {
       return;
     }
-    names.add(type.getName());
+    classes.add(type);
     try {
       addSignatures(type);
     } catch (LinkageError | TypeNotPresentException _) {
