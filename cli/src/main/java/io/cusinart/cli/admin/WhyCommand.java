@@ -3,6 +3,7 @@ package io.cusinart.cli.admin;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.TaskId;
 import io.cusinart.cli.remote.Endpoint;
+import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.internal.history.TraceReport;
 import io.cusinart.core.internal.history.TraceService;
 import io.cusinart.core.operator.OperatorReply.Explained;
@@ -69,6 +70,7 @@ public final class WhyCommand implements Callable<Integer> {
   }
 
   private static String textOf(TraceReport report) {
+    String input = Optional.ofNullable(report.input()).map(JobInput::describe).orElse("");
     return report.attempts().stream()
         .map(each ->
             "attempt %s on %s: %s, queued %s ms, ran %s ms\n"
@@ -78,6 +80,6 @@ public final class WhyCommand implements Callable<Integer> {
                     each.end(),
                     each.queuedMicros() / 1_000,
                     each.ranMicros() / 1_000))
-        .collect(Collectors.joining("", report.placement(), ""));
+        .collect(Collectors.joining("", input + report.placement(), ""));
   }
 }

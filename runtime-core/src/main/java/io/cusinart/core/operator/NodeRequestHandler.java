@@ -4,6 +4,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.engine.ClusterExecutionEngine;
 import io.cusinart.core.execution.WorkerPools;
+import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.operator.OperatorReply.Explained;
 import io.cusinart.core.operator.OperatorReply.Introduction;
@@ -127,7 +128,7 @@ public final class NodeRequestHandler implements OperatorService.RequestHandler 
                 task.toString(),
                 self,
                 story.explanation().state(),
-                JsonLimit.shorten(story.toString())))
+                JsonLimit.shorten(story.inputOf(task).map(JobInput::describe).orElse("") + story)))
         .orElseGet(() ->
             Explained.unknown(
                 task,

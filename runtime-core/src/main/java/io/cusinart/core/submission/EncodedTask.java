@@ -10,6 +10,7 @@ import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.Payload;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,10 +117,15 @@ public record EncodedTask(
         : this;
   }
 
+  /** Returns the place of this task, or of its first element, in its job. */
+  Optional<JobInput> firstInput() {
+    return origin == null ? Optional.empty() : JobInput.in(origin.headers());
+  }
+
   /** Returns the origin of a batch that begins with this element. */
   private @Nullable Origin originFrom(int element) {
     Origin whole = Objects.requireNonNullElse(origin, Origin.NONE);
-    return JobInput.in(whole.headers())
+    return firstInput()
         .map(first -> whole.withHeaders(first.plus(element).addTo(whole.headers())))
         .orElse(origin);
   }

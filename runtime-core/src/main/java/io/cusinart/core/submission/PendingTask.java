@@ -8,6 +8,7 @@ import io.cusinart.api.Progress;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.internal.handles.InputGate;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Origin;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Flow;
 import java.util.random.RandomGenerator;
@@ -451,7 +453,8 @@ public final class PendingTask {
     return new TaskTrace(
         explain(),
         HangReports.attemptsOf(machine, placeAtTimeout),
-        Duration.ofNanos(nowNanos - submittedNanos));
+        Duration.ofNanos(nowNanos - submittedNanos),
+        task.firstInput());
   }
 
   /** Returns the data that is kept of a completed task, which does not include its input. */
@@ -466,6 +469,7 @@ public final class PendingTask {
     List<Decision.Chosen> made = decisions;
     long fetched = fetchedBytes();
     long elapsedNanos = endedNanos - submittedNanos;
+    Optional<JobInput> input = task.firstInput();
     return new CompletedTaskHistory.CompletedTask(
         first,
         task.outcomes(),
@@ -473,6 +477,7 @@ public final class PendingTask {
             new TaskTrace(
                 TaskTrace.explain(first, state, cost, made, lastWait, fetched),
                 HangReports.attemptsOf(over, place),
-                Duration.ofNanos(elapsedNanos)));
+                Duration.ofNanos(elapsedNanos),
+                input));
   }
 }

@@ -5,6 +5,7 @@ import io.cusinart.api.Explanation;
 import io.cusinart.api.Placement;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.scheduling.Decision;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,8 +21,13 @@ import org.jspecify.annotations.Nullable;
  * @param explanation explains the placements
  * @param attempts attempts so far, in order
  * @param age time from submission until now, or until the end of the task
+ * @param firstInput the place of the task, or of the first element of its batch, in its job
  */
-public record TaskTrace(Explanation explanation, List<Receipt.Attempt> attempts, Duration age) {
+public record TaskTrace(
+    Explanation explanation,
+    List<Receipt.Attempt> attempts,
+    Duration age,
+    Optional<JobInput> firstInput) {
 
   /** The fetched bytes of a task that depends on no shared result. */
   static final long NO_INPUTS = -1;
@@ -29,6 +35,16 @@ public record TaskTrace(Explanation explanation, List<Receipt.Attempt> attempts,
   /** Copies the attempts. */
   public TaskTrace {
     attempts = List.copyOf(attempts);
+  }
+
+  /** Creates the trace of a task that names no job. */
+  public TaskTrace(Explanation explanation, List<Receipt.Attempt> attempts, Duration age) {
+    this(explanation, attempts, age, Optional.empty());
+  }
+
+  /** Returns the place of this task, or of an element of this batch, in its job. */
+  public Optional<JobInput> inputOf(TaskId task) {
+    return firstInput.map(first -> first.plus(task.sequence() - explanation.task().sequence()));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.cusinart.core.internal.context;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.cusinart.core.services.HealthIssue;
 import java.util.Map;
 import java.util.Optional;
@@ -15,14 +17,15 @@ public record JobInput(String job, String pattern, long index) {
   private static final String NAME = "cusinart.job";
   private static final int MAX_CHARS = 200;
 
-  /** Shortens the texts. */
+  /** Shortens the texts, and replaces halves of surrogate pairs, which cannot be sent. */
   public JobInput {
     job = shorten(job);
     pattern = shorten(pattern);
   }
 
   private static String shorten(String text) {
-    return text.length() <= MAX_CHARS ? text : text.substring(0, MAX_CHARS);
+    String start = text.substring(0, Math.min(text.length(), MAX_CHARS));
+    return new String(start.getBytes(UTF_8), UTF_8);
   }
 
   /** Reads the header; empty if it is missing or malformed. */
@@ -64,5 +67,10 @@ public record JobInput(String job, String pattern, long index) {
   /** Returns a name such as {@code input 7} or {@code partition 7}. */
   public String describeInput() {
     return HealthIssue.oneLine(pattern.replace("#", Long.toString(index)), MAX_CHARS);
+  }
+
+  /** Returns a line that names the input and its job. */
+  public String describe() {
+    return describeInput() + " of the job [" + describeJob() + "]\n";
   }
 }

@@ -5,9 +5,12 @@ import io.cusinart.core.internal.context.TimedRun;
 import io.cusinart.core.internal.history.TimelinePage.State;
 import io.cusinart.core.protocol.Reply;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
@@ -133,12 +136,30 @@ public final class AttemptHistory {
       long unseen = id.equals(cursor.history()) ? last - Math.clamp(cursor.after(), 0, last) : last;
       ended = records.reversed().stream().limit(unseen).toList().reversed();
     }
+    var inputs = new HashMap<String, InputTime>();
+    // An attempt that has just ended may be in both lists.
+    List<TimelinePage.Span> runningSpans = spansOf(running, inputs, nowNanos);
+    List<TimelinePage.Span> endedSpans = spansOf(ended, inputs, nowNanos);
     return new TimelinePage(
         id,
         newest,
         completed,
         nowNanos - skippedNanos < SAMPLED_NOTICE_NANOS,
-        ended.stream().map(each -> each.toSpan(nowNanos)).toList(),
-        running.stream().map(each -> each.toSpan(nowNanos)).toList());
+        endedSpans,
+        runningSpans,
+        inputs);
+  }
+
+  /** Converts records, and adds those of their inputs that say more than the span. */
+  private static List<TimelinePage.Span> spansOf(
+      List<AttemptRecord> attempts, Map<String, InputTime> inputs, long nowNanos) {
+    var spans = new ArrayList<TimelinePage.Span>();
+    for (AttemptRecord each : attempts) {
+      spans.add(each.toSpan(nowNanos));
+      if (each.elements() > 1 || each.input().place().isPresent()) {
+        inputs.put(spans.getLast().key(), each.input().describe(""));
+      }
+    }
+    return spans;
   }
 }

@@ -1,6 +1,8 @@
 package io.cusinart.core.internal.history;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param sampled whether the sampling has left out an attempt in the last few seconds
  * @param ended attempts in the order of their ends
  * @param running attempts that have started and not ended
+ * @param inputs by {@link Span#key}, the input that runs now or has taken longest, for the attempts
+ *     of batches and of jobs
  */
 public record TimelinePage(
     String history,
@@ -20,7 +24,8 @@ public record TimelinePage(
     long completed,
     boolean sampled,
     List<Span> ended,
-    List<Span> running) {
+    List<Span> running,
+    Map<String, InputTime> inputs) {
 
   /** The state of an attempt on its worker. */
   public enum State {
@@ -52,7 +57,13 @@ public record TimelinePage(
       long ageMicros,
       long ranMicros,
       State state,
-      @Nullable Failure failure) {}
+      @Nullable Failure failure) {
+
+    /** Returns the text that identifies this attempt in a page. */
+    public String key() {
+      return task + "/" + attempt;
+    }
+  }
 
   /**
    * An exception, without its message, which may contain users' data.
@@ -62,9 +73,21 @@ public record TimelinePage(
    */
   public record Failure(String task, String type) {}
 
-  /** Copies the lists. */
+  /** Copies the collections. A worker of an earlier release sends no inputs. */
   public TimelinePage {
     ended = List.copyOf(ended);
     running = List.copyOf(running);
+    inputs = Map.copyOf(Objects.requireNonNullElse(inputs, Map.of()));
+  }
+
+  /** Creates a page without inputs. */
+  public TimelinePage(
+      String history,
+      long last,
+      long completed,
+      boolean sampled,
+      List<Span> ended,
+      List<Span> running) {
+    this(history, last, completed, sampled, ended, running, Map.of());
   }
 }

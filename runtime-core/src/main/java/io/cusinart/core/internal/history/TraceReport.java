@@ -1,9 +1,12 @@
 package io.cusinart.core.internal.history;
 
 import io.cusinart.api.Receipt;
+import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.submission.TaskTrace;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The placements and attempts of a task, as its submitter has recorded them. Immutable.
@@ -12,6 +15,7 @@ import java.util.Locale;
  * @param elements the number of consecutive ids that the report stands for
  * @param state the task's outcome, or its state if it has none
  * @param placement the explanation that {@code cusinart why} prints
+ * @param input the place of {@code task} in its job; null if it has none, or if that is unknown
  */
 public record TraceReport(
     String task,
@@ -19,7 +23,8 @@ public record TraceReport(
     String submitter,
     String state,
     String placement,
-    List<Attempt> attempts) {
+    List<Attempt> attempts,
+    @Nullable JobInput input) {
 
   static final int MAX_PLACEMENT_CHARS = 8_000;
 
@@ -47,6 +52,17 @@ public record TraceReport(
     }
   }
 
+  /** Creates the report of a task that names no job. */
+  public TraceReport(
+      String task,
+      int elements,
+      String submitter,
+      String state,
+      String placement,
+      List<Attempt> attempts) {
+    this(task, elements, submitter, state, placement, attempts, null);
+  }
+
   static TraceReport of(String task, int elements, String submitter, TaskTrace trace) {
     return new TraceReport(
         task,
@@ -54,16 +70,20 @@ public record TraceReport(
         submitter,
         trace.explanation().state(),
         trace.explanation().toString(),
-        trace.attempts().stream().map(Attempt::of).toList());
+        trace.attempts().stream().map(Attempt::of).toList(),
+        trace.inputOf(TaskId.parse(task)).orElse(null));
   }
 
   /** Returns this report for one of the tasks that it stands for. */
   TraceReport forTask(String id) {
-    return new TraceReport(id, 1, submitter, state, placement, attempts);
+    long offset = TaskId.parse(id).sequence() - TaskId.parse(task).sequence();
+    return new TraceReport(
+        id, 1, submitter, state, placement, attempts, input == null ? null : input.plus(offset));
   }
 
   /** Returns an estimate of the report's size in memory and in a message. */
   int bytes() {
-    return 256 + placement.length() + 128 * attempts.size();
+    int inputChars = input == null ? 0 : input.job().length() + input.pattern().length();
+    return 256 + placement.length() + inputChars + 128 * attempts.size();
   }
 }

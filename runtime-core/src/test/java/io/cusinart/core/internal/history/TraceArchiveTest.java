@@ -3,6 +3,7 @@ package io.cusinart.core.internal.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.context.JobInput;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,15 @@ final class TraceArchiveTest {
     assertThat(archive.find(new TaskId(1, 9))).isEmpty();
     assertThat(archive.find(new TaskId(1, 13))).isEmpty();
     assertThat(archive.find(new TaskId(2, 10))).isEmpty();
+  }
+
+  @Test
+  void eachElementOfABatchHasItsOwnInput() {
+    var first = new JobInput("prices", "input #", 500);
+    archive.addAll(List.of(new TraceReport("t-1-10", 3, "c", "completed", "", List.of(), first)));
+
+    assertThat(archive.find(new TaskId(1, 12)).map(TraceReport::input).map(JobInput::describe))
+        .contains("input 502 of the job [prices]\n");
   }
 
   @Test
