@@ -129,6 +129,7 @@ final class DashboardIT {
       browser.saveScreenshots("kill");
 
       checkTaskPanels(installation, browser);
+      assertThat(browser.count("a[download][href='api/trace']")).isOne();
       assertThat(browser.count("img[src=x]")).isZero();
       assertThat(browser.errors()).isEmpty();
 
@@ -149,11 +150,13 @@ final class DashboardIT {
 
     browser.click("//tr[contains(., 'failed with')]//a");
     assertThat(browser.awaitText("failure", "is not a number")).contains(MARKUP);
+    assertThat(browser.awaitText("task-input", "input 29 of the job")).contains(MARKUP);
     browser.saveScreenshots("task");
     String replay = browser.awaitText("replay", "cusinart replay").replaceFirst("cusinart ", "");
     installation.cusinart(QUICK_START, replay).awaitOutput("is not a number");
     assertThat(installation.cusinart(QUICK_START, replay.replace("replay", "why")).awaitExit(0))
-        .containsPattern("(?s)submitted by client.* -> node-.*attempt \\d+ on node-");
+        .containsPattern(
+            "(?s)submitted by client.*input 29 of the job.* -> node-.*attempt \\d+ on node-");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.cusinart.dashboard.internal;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.history.InputTime;
 import io.cusinart.core.internal.history.TimelinePage;
 import io.cusinart.core.internal.history.TraceReport;
 import java.util.Locale;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     last replied
  * @param repeats the earlier attempt that this one repeats; null for a first attempt, and for one
  *     whose predecessors never started
+ * @param input the input that runs now or has taken longest; null if the worker has named none
  */
 record Bar(
     String node,
@@ -24,7 +26,8 @@ record Bar(
     double millis,
     String state,
     TimelinePage.@Nullable Failure failure,
-    @Nullable Predecessor repeats) {
+    @Nullable Predecessor repeats,
+    @Nullable InputTime input) {
 
   /** The task or batch that an attempt runs; see {@link TimelinePage.Span}. */
   record Work(String task, int attempt, int elements, String computation) {}
@@ -65,7 +68,12 @@ record Bar(
         span.ranMicros() / 1_000.0,
         span.state().name().toLowerCase(Locale.ROOT),
         span.failure(),
-        repeats);
+        repeats,
+        null);
+  }
+
+  Bar withInput(@Nullable InputTime other) {
+    return new Bar(node, work, start, millis, state, failure, repeats, other);
   }
 
   long end() {
@@ -77,7 +85,8 @@ record Bar(
     TaskId first = TaskId.parse(work.task());
     long offset = task.sequence() - first.sequence();
     return (first.submitter() == task.submitter() && offset >= 0 && offset < work.elements())
-        || (failure != null && failure.task().equals(task.toString()));
+        || (failure != null && failure.task().equals(task.toString()))
+        || (input != null && input.task().equals(task.toString()));
   }
 
   boolean isExceptional() {
@@ -85,6 +94,6 @@ record Bar(
   }
 
   Bar asLost() {
-    return new Bar(node, work, start, millis, "lost", failure, repeats);
+    return new Bar(node, work, start, millis, "lost", failure, repeats, input);
   }
 }

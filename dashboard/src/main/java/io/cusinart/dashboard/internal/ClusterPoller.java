@@ -1,6 +1,7 @@
 package io.cusinart.dashboard.internal;
 
 import io.cusinart.api.NodeState;
+import io.cusinart.api.Stages;
 import io.cusinart.core.internal.history.TimelineCommand;
 import io.cusinart.core.internal.history.TimelinePage;
 import io.cusinart.core.operator.OperatorReply;
@@ -9,7 +10,8 @@ import io.cusinart.dashboard.internal.AdminClient.QueryException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -34,13 +36,14 @@ final class ClusterPoller implements AutoCloseable {
 
   private static final int SERVICE_INTERVAL_SECONDS = 3;
   private static final int MAX_SOURCES_PER_ROUND = 3;
+  private static final long REFRESH_TIMEOUT_SECONDS = 5;
 
   private final AdminClient admin;
   private final ClusterState state;
   private final TaskLookup lookup;
   private final ServiceQueries services;
   private final Supplier<List<String>> seeds;
-  private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
+  private final Map<String, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("cusinart-dashboard").factory());
@@ -84,7 +87,8 @@ final class ClusterPoller implements AutoCloseable {
   }
 
   private void launch(String key, Runnable query) {
-    if (inFlight.add(key)) {
+    var ended = new CompletableFuture<Boolean>();
+    if (inFlight.putIfAbsent(key, ended) == null) {
       Thread.startVirtualThread(() -> {
         try {
           query.run();
@@ -92,13 +96,37 @@ final class ClusterPoller implements AutoCloseable {
           LOG.warn("The dashboard could not query [{}]; it will try again", key, failed);
         } finally {
           inFlight.remove(key);
+          ended.complete(true);
         }
       });
     }
   }
 
+  /** Asks for the workers, and then for their timelines. Waits a few seconds for each at most. */
+  void refreshTimelines() {
+    launch("status", () -> pollStatus(false));
+    awaitQueries(Stream.of("status"));
+    pollTimelines();
+    awaitQueries(state.workers().stream().map(ClusterPoller::keyOfTimeline));
+  }
+
+  private void awaitQueries(Stream<String> keys) {
+    CompletableFuture<?>[] queries =
+        keys.flatMap(key -> Stream.ofNullable(inFlight.get(key)))
+            .toArray(CompletableFuture<?>[]::new);
+    var _ =
+        Stages.join(
+            CompletableFuture.allOf(queries)
+                .thenApply(_ -> true)
+                .completeOnTimeout(false, REFRESH_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+  }
+
+  private static String keyOfTimeline(NodeRow worker) {
+    return "timeline of " + worker.name();
+  }
+
   private void pollTimelines() {
-    state.workers().forEach(each -> launch("timeline of " + each.name(), () -> pollTimeline(each)));
+    state.workers().forEach(each -> launch(keyOfTimeline(each), () -> pollTimeline(each)));
   }
 
   private void pollStatus(boolean withServices) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class ClusterState {
   private static final Set<String> MEMBERSHIP_EVENTS = Set.of("joined", "back", "left", "removed");
 
   /** Sorts node-2 before node-10. */
-  private static final Comparator<String> BY_NAME =
+  static final Comparator<String> BY_NAME =
       Comparator.comparing((String name) -> name.replaceFirst("[0-9]+$", ""))
           .thenComparingInt(String::length)
           .thenComparing(Comparator.naturalOrder());
@@ -126,17 +127,14 @@ final class ClusterState {
       String worker, TimelinePage page, long time, Map<String, TraceReport> reports) {
     Lane lane = lanes.get(worker);
     if (lane != null) {
-      List<Bar> running = barsOf(worker, page.running(), time, reports).toList();
-      Stream.concat(
-              lane.replied(page, running, time).stream(),
-              barsOf(worker, page.ended(), time, reports))
+      Function<TimelinePage.Span, Bar> toBar =
+          span ->
+              Bar.of(worker, span, time, reports.get(span.task()))
+                  .withInput(page.inputs().get(span.key()));
+      List<Bar> running = page.running().stream().map(toBar).toList();
+      Stream.concat(lane.replied(page, running, time).stream(), page.ended().stream().map(toBar))
           .forEach(each -> (each.isExceptional() ? exceptional : ordinary).add(each));
     }
-  }
-
-  private static Stream<Bar> barsOf(
-      String worker, List<TimelinePage.Span> spans, long time, Map<String, TraceReport> reports) {
-    return spans.stream().map(each -> Bar.of(worker, each, time, reports.get(each.task())));
   }
 
   synchronized void timelineFailed(String worker, AdminClient.QueryException failure) {
@@ -207,13 +205,22 @@ final class ClusterState {
    * Returns the attempts that have run a task, alone or in a batch, in the order of their starts.
    */
   synchronized List<Bar> barsOf(TaskId task) {
-    long now = now();
-    Stream<Bar> running =
-        lanes.values().stream().flatMap(each -> each.view(now).running().stream());
-    return Stream.concat(running, Stream.concat(ordinary.newestFirst(), exceptional.newestFirst()))
+    return allBars(now())
         .filter(each -> each.includes(task))
         .sorted(Comparator.comparingLong(Bar::start))
         .toList();
+  }
+
+  /** Returns the attempts that the timeline can show, including the running ones. */
+  synchronized List<Bar> timeline() {
+    long now = now();
+    return allBars(now).filter(each -> now - each.end() <= RETENTION_MILLIS).toList();
+  }
+
+  private Stream<Bar> allBars(long now) {
+    Stream<Bar> running =
+        lanes.values().stream().flatMap(each -> each.view(now).running().stream());
+    return Stream.concat(running, Stream.concat(ordinary.newestFirst(), exceptional.newestFirst()));
   }
 
   /** Returns the present state, and the history since the reply that had this cursor. */

@@ -109,7 +109,7 @@ public final class Dashboard implements AutoCloseable {
                   settings.host(),
                   settings.port(),
                   HttpEndpoint.Clients.CERTIFICATE),
-              _ -> new DashboardRoutes(hosts, state, lookup, poller::keepAwake));
+              _ -> new DashboardRoutes(hosts, state, lookup, poller));
     } catch (RuntimeException failed) {
       admin.close();
       throw failed;

@@ -36,14 +36,13 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
   private final AllowedHosts hosts;
   private final ClusterState state;
   private final TaskLookup lookup;
-  private final Runnable onDataRequest;
+  private final ClusterPoller poller;
 
-  DashboardRoutes(
-      AllowedHosts hosts, ClusterState state, TaskLookup lookup, Runnable onDataRequest) {
+  DashboardRoutes(AllowedHosts hosts, ClusterState state, TaskLookup lookup, ClusterPoller poller) {
     this.hosts = hosts;
     this.state = state;
     this.lookup = lookup;
-    this.onDataRequest = onDataRequest;
+    this.poller = poller;
   }
 
   @Override
@@ -103,6 +102,7 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
         boolean mayDebug = findMissingRole(request, Role.DEBUG).isEmpty();
         replyWithJson(exchange, () -> lookup.describe(task, mayDebug));
       }
+      case "/api/trace" -> replyWithJson(exchange, this::trace);
       default ->
           assets
               .find(path)
@@ -112,9 +112,15 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
     }
   }
 
+  /** Blocks, because nothing has been polled unless a page is open. */
+  private ChromeTrace trace() {
+    poller.refreshTimelines();
+    return ChromeTrace.of(state.timeline());
+  }
+
   /** Computes a reply on a virtual thread. */
   private void replyWithJson(ClientExchange exchange, Supplier<Object> reply) {
-    onDataRequest.run();
+    poller.keepAwake();
     if (!replies.tryAcquire()) {
       refuse(
           exchange,

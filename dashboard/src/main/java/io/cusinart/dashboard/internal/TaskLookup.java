@@ -3,8 +3,10 @@ package io.cusinart.dashboard.internal;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.internal.debug.TaskSummary;
+import io.cusinart.core.internal.history.InputTime;
 import io.cusinart.core.internal.history.TraceReport;
 import io.cusinart.core.internal.history.TraceService;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ final class TaskLookup {
    * @param failure the exception, without its message and stack trace unless the caller may see
    *     them; null if no worker has kept one
    * @param replay the command that runs the task again; empty if no worker is known to have it
+   * @param input the task's own input, whose duration is 0 unless a bar has it; null if unknown
    */
   record Details(
       String task,
@@ -30,7 +33,8 @@ final class TaskLookup {
       @Nullable TraceReport report,
       @Nullable TaskSummary failure,
       boolean mayDebug,
-      String replay) {}
+      String replay,
+      @Nullable InputTime input) {}
 
   private final AdminClient admin;
   private final ClusterState state;
@@ -85,13 +89,27 @@ final class TaskLookup {
                     .filter(each -> each.state().equals("running"))
                     .map(Bar::node)
                     .findFirst());
+    TraceReport report = reportsOf(Stream.of(id)).get(id);
     return new Details(
         id,
         bars,
-        reportsOf(Stream.of(id)).get(id),
+        report,
         failure.map(each -> mayDebug ? each : withoutMessage(each)).orElse(null),
         mayDebug,
-        holder.flatMap(name -> replayCommand(id, name)).orElse(""));
+        holder.flatMap(name -> replayCommand(id, name)).orElse(""),
+        inputOf(id, bars, report).orElse(null));
+  }
+
+  private static Optional<InputTime> inputOf(
+      String task, List<Bar> bars, @Nullable TraceReport report) {
+    return bars.stream()
+        .flatMap(each -> Stream.ofNullable(each.input()))
+        .filter(each -> each.task().equals(task))
+        .max(Comparator.comparingLong(InputTime::micros))
+        .or(() ->
+            Optional.ofNullable(report)
+                .map(TraceReport::input)
+                .map(each -> new InputTime(task, each.describeJob(), each.describeInput(), 0)));
   }
 
   private static TaskSummary withoutMessage(TaskSummary full) {

@@ -46,3 +46,12 @@ export function outcome(bar) {
   const origin = bar.repeats.node ? `, re-dispatched from ${bar.repeats.node}` : `, attempt ${bar.attempt}`;
   return state + failure + origin;
 }
+
+/** Names the input that a batch runs now, or that has taken longest. */
+export function notableInput({ input, state }) {
+  const name = input.input || input.task;
+  if (state === "running" || state === "lost") {
+    return `${state === "lost" ? "Last seen" : "Now"} at ${name}`;
+  }
+  return `Slowest: ${name}, ${duration(input.micros / 1_000)}`;
+}

@@ -1,7 +1,7 @@
 // The panel for one task. The fragment of the page's URL is the task's id.
 
 import { byId, element, fetchJson, note, table, update } from "./dom.js";
-import { clock, count, duration, outcome } from "./format.js";
+import { clock, count, duration, notableInput, outcome } from "./format.js";
 import { stateBadge } from "./tables.js";
 
 const REFRESH_MILLIS = 2_000;
@@ -50,6 +50,17 @@ function failure(details) {
   ];
 }
 
+/** Names the task's job and input, and another input of its batch that takes the time. */
+function inputs({ task, input }, bar) {
+  const name = input?.job ? `${input.input} of the job ${input.job}` : "";
+  const ran = input?.micros > 0 ? `ran ${duration(input.micros / 1_000)}` : "";
+  const other = bar?.input && bar.input.task !== task;
+  return [
+    name || ran ? element("p", { id: "task-input" }, element("strong", {}, name), name && ran ? ", " : "", ran) : null,
+    other ? element("p", {}, "In its batch: ", element("a", { href: `#${bar.input.task}` }, notableInput(bar))) : null,
+  ];
+}
+
 function describe(details) {
   const { report, bars, replay } = details;
   const bar = bars.at(-1);
@@ -59,6 +70,7 @@ function describe(details) {
   const state = failedInBatch ? "failed" : report?.state ?? (batch && bar.state === "failed" ? "completed" : bar?.state);
   return [
     element("p", {}, state ? stateBadge(state) : null, ` ${bar?.computation ?? details.failure?.computation ?? ""}`),
+    ...inputs(details, bar),
     report ? note(`Submitted by ${report.submitter}.`) : null,
     batch ? note(`The task ran in a batch of ${count(bar.elements)}; the attempts below are those of the batch.`) : null,
     heading("Attempts"),

@@ -2,7 +2,7 @@
 
 import { timeAxis } from "./charts.js";
 import { byId, color, element, update } from "./dom.js";
-import { count, duration, outcome, rate } from "./format.js";
+import { count, duration, notableInput, outcome, rate } from "./format.js";
 
 const AXIS_HEIGHT = 24;
 const LANE_PADDING = 7;
@@ -100,7 +100,7 @@ export class Timeline {
     over.addEventListener("click", (event) => {
       const bar = this.#barAt(event);
       if (bar) {
-        location.hash = bar.failure?.task ?? bar.task;
+        location.hash = bar.failure?.task ?? bar.input?.task ?? bar.task;
       }
     });
   }
@@ -174,12 +174,22 @@ export class Timeline {
     tooltip.hidden = !bar;
     this.#plot.over.style.cursor = bar ? "pointer" : "";
     if (bar) {
-      const batch = bar.elements > 1 ? `, a batch of ${count(bar.elements)}` : "";
-      tooltip.textContent = `${bar.computation}\n${bar.task}${batch}\n${duration(bar.millis)}, ${outcome(bar)}`;
+      tooltip.textContent = describe(bar);
       tooltip.style.left = `${Math.max(0, Math.min(event.clientX + 12, innerWidth - 370))}px`;
       tooltip.style.top = `${event.clientY + 16}px`;
     }
   }
+}
+
+function describe(bar) {
+  const { input } = bar;
+  const batch = bar.elements > 1;
+  return [
+    input?.job ? `Job ${input.job}` : bar.computation,
+    batch ? `${bar.task}, a batch of ${count(bar.elements)}` : bar.task,
+    `${duration(bar.millis)}, ${outcome(bar)}`,
+    batch && input ? notableInput(bar) : input?.input,
+  ].filter(Boolean).join("\n");
 }
 
 function label(lane) {

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("client")
 final class DashboardTest {
   private static final List<String> ROUTES =
-      List.of("/", "/main.js", "/uplot.js", "/api/overview", "/api/task?id=t-1-1");
+      List.of("/", "/main.js", "/uplot.js", "/api/overview", "/api/task?id=t-1-1", "/api/trace");
 
   /** Fails for a negative input, with a message that only some users may see. */
   record Check() implements DistributedComputation<Integer, Integer> {
@@ -170,7 +170,8 @@ final class DashboardTest {
       assertThat(details.at("/failure/failure").asText())
           .isEqualTo("java.lang.IllegalStateException");
       assertThat(details.path("replay").asText()).contains(task, node.self().address(), "--tls");
-      assertThat(details + observer.get("/api/overview")).doesNotContain("overdrawn");
+      assertThat(details + observer.get("/api/overview") + observer.get("/api/trace"))
+          .doesNotContain("overdrawn");
       assertThat(debugger.get("/api/task?id=" + task)).contains("account 4711 is overdrawn");
     }
   }
