@@ -58,6 +58,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
+    <jfr-converter.version>4.5</jfr-converter.version>
     <jspecify.version>1.0.1</jspecify.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jline.version>4.6.0</jline.version>
@@ -274,6 +275,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>tools.profiler</groupId>
+        <artifactId>jfr-converter</artifactId>
+        <version>${jfr-converter.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

@@ -7,6 +7,7 @@ import io.cusinart.cli.admin.EntitiesCommand;
 import io.cusinart.cli.admin.EventsCommand;
 import io.cusinart.cli.admin.FilesCommand;
 import io.cusinart.cli.admin.HealCommand;
+import io.cusinart.cli.admin.HotspotsCommand;
 import io.cusinart.cli.admin.JobsCommand;
 import io.cusinart.cli.admin.LogsCommand;
 import io.cusinart.cli.admin.ReplayCommand;
@@ -103,7 +104,8 @@ public final class Main implements Runnable {
               JobsCommand.class,
               TasksCommand.class,
               WhyCommand.class,
-              StackCommand.class),
+              StackCommand.class,
+              HotspotsCommand.class),
           CommandGroup.of(
               "Use the stores and the chat",
               StateCommand.class,

@@ -48,6 +48,14 @@ public final class Endpoint {
     this(ClusterFinder.ofUser());
   }
 
+  /** Selects the cluster by the options of a command that declares them itself. */
+  public Endpoint(@Nullable String at, @Nullable Path directory, TlsOption tls) {
+    this();
+    this.at = at;
+    this.directory = directory;
+    this.tls = tls;
+  }
+
   Endpoint(ClusterFinder finder) {
     this.finder = finder;
   }

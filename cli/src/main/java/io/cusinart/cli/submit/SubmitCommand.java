@@ -2,12 +2,14 @@ package io.cusinart.cli.submit;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.cusinart.cli.admin.HotspotSession;
 import io.cusinart.cli.driver.DriverProtocol;
 import io.cusinart.cli.driver.DriverWatch;
 import io.cusinart.cli.driver.ProgramLaunch;
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.options.TlsOption;
 import io.cusinart.cli.remote.ClusterAccess;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.internal.client.ClusterFinder;
@@ -92,6 +94,12 @@ public final class SubmitCommand implements Callable<Integer> {
   private boolean isolate;
 
   @Option(
+      names = "--hotspots",
+      description =
+          "Profiles the workers while the program runs, as `cusinart hotspots` does, and lists its slowest inputs.")
+  private boolean hotspots;
+
+  @Option(
       names = "--file",
       paramLabel = "PATH",
       description =
@@ -128,6 +136,10 @@ public final class SubmitCommand implements Callable<Integer> {
           .ifPresent(TemporaryDirectory::delete);
     }
     placement.check();
+    if (hotspots && placement.detaches()) {
+      throw new IllegalArgumentException(
+          "--hotspots waits for the program, and --detach does not; run `cusinart hotspots` while it runs");
+    }
     files.forEach(SubmitCommand::requireExists);
     LocalProgram.checkFile(file);
     PrintWriter err = spec.commandLine().getErr();
@@ -142,6 +154,9 @@ public final class SubmitCommand implements Callable<Integer> {
           LocalProgram.load(file, libraries.entries(), mainClass, arguments, err);
       // From here on, settings include the program's application.conf.
       Thread.currentThread().setContextClassLoader(program.loader());
+      if (hotspots) {
+        recordUntilExit(err);
+      }
       OptionalInt remote = runInClusterIfNeeded(program);
       if (remote.isPresent()) {
         return remote.getAsInt();
@@ -151,6 +166,14 @@ public final class SubmitCommand implements Callable<Integer> {
     } catch (IOException failed) {
       throw new UncheckedIOException("%s cannot be prepared: %s".formatted(file, failed), failed);
     }
+  }
+
+  /** Reports from a shutdown hook, which also runs after {@code System.exit} and Ctrl-C. */
+  private void recordUntilExit(PrintWriter err) {
+    List<String> seeds = NodeSettings.defaults().seeds();
+    String node = at == null && directory == null && !seeds.isEmpty() ? seeds.getFirst() : at;
+    var session = HotspotSession.start(new Endpoint(node, directory, tls), Path.of(""), err, err);
+    Runtime.getRuntime().addShutdownHook(new Thread(session::finish, "cusinart-hotspots"));
   }
 
   /** Tests if a worker has started this process. */

@@ -3,6 +3,7 @@ package io.cusinart.core.operator;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.admin.CallerCommand;
 import io.cusinart.core.internal.admin.CallerHandler;
+import io.cusinart.core.internal.debug.HotspotCommands;
 import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.operator.OperatorReply.ServiceReply;
 import io.cusinart.core.operator.OperatorReply.ServiceReply.Result;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -43,6 +45,9 @@ final class ServiceCommands implements Admin {
 
   /** The built-in service that returns the names of the others as a JSON array. */
   static final String DIRECTORY = "services";
+
+  private static final Set<String> DEBUG_SERVICES =
+      Set.of(ReplayCommands.SERVICE, HotspotCommands.SERVICE);
 
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -105,7 +110,7 @@ final class ServiceCommands implements Admin {
    * know.
    */
   Optional<Role> requiredRole(ServiceCommand command) {
-    Role reader = command.service().equals(ReplayCommands.SERVICE) ? Role.DEBUG : Role.OBSERVE;
+    Role reader = DEBUG_SERVICES.contains(command.service()) ? Role.DEBUG : Role.OBSERVE;
     return Optional.ofNullable(services.get(command.service()))
         .map(service ->
             switch (service.handler) {

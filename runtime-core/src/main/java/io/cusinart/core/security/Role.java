@@ -16,7 +16,7 @@ public enum Role {
   OBSERVE,
   /** May ship code to workers, which run it with the permissions of their process. */
   DEPLOY,
-  /** May fetch the inputs and the code of tasks, in order to replay them. */
+  /** May fetch the inputs and the code of tasks, in order to replay them, and profile workers. */
   DEBUG,
   /**
    * The certificate is shared by the replicas of an application. Each may be at any address, and be

@@ -13,6 +13,7 @@ import io.cusinart.core.internal.code.BuildSelector;
 import io.cusinart.core.internal.code.ClassPath;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.internal.code.WorkerValues;
+import io.cusinart.core.internal.debug.HotspotCommands;
 import io.cusinart.core.internal.debug.OutputSenders;
 import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.internal.debug.StackCommands;
@@ -52,6 +53,7 @@ public final class WorkerSupport implements TaskScopes {
   private final ProgramLifecycle programs;
   private final LeftoverMonitor leftovers;
   private final ActorHost actors;
+  private final HotspotCommands hotspots;
 
   /** The values of the tasks that use the worker's own classes. */
   private final WorkerValues values = new WorkerValues();
@@ -102,6 +104,8 @@ public final class WorkerSupport implements TaskScopes {
                 ReplayCommands.SERVICE, new ReplayCommands(recorder, attempts, builds).verbs());
     var _ = kernel.admin().register(StackCommands.SERVICE, new StackCommands(attempts).verbs());
     this.leftovers = LeftoverMonitor.start(kernel, pools, builds.remains());
+    this.hotspots = new HotspotCommands(attempts, HotspotCommands.LEASE);
+    var _ = kernel.admin().register(HotspotCommands.SERVICE, hotspots.verbs());
   }
 
   /** Returns the checks that report what tasks have left behind. */
@@ -192,6 +196,7 @@ public final class WorkerSupport implements TaskScopes {
   /** Closes the actors, values and builds of all programs. Blocks for some seconds at most. */
   public void close() {
     leftovers.close();
+    hotspots.close();
     actors.close();
     CompletableFuture<Boolean> closed =
         CompletableFuture.runAsync(values::close, Thread::startVirtualThread)

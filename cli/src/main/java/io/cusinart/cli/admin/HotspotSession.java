@@ -1,0 +1,151 @@
+package io.cusinart.cli.admin;
+
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.remote.Endpoint;
+import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.internal.debug.HotspotCommands;
+import io.cusinart.core.operator.OperatorClient;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A recording of all workers, from its start to its report. Thread-safe. */
+public final class HotspotSession {
+  private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(5);
+
+  private final HotspotCommands.Request request =
+      new HotspotCommands.Request(UUID.randomUUID().toString());
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private final Endpoint endpoint;
+  private final Path folder;
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private List<CompletableFuture<Optional<Path>>> downloads = List.of();
+  private @Nullable Boolean reported;
+
+  private HotspotSession(Endpoint endpoint, Path parent, PrintWriter out, PrintWriter err) {
+    LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
+    this.endpoint = endpoint;
+    this.folder =
+        parent.resolve("hotspots-%1$tF-%1$tH%1$tM%1$tS-%2$.4s".formatted(now, request.id()));
+    this.out = out;
+    this.err = err;
+  }
+
+  /**
+   * Starts to record. A worker that cannot record is reported and left out.
+   *
+   * @param parent the folder in which the one for the files is created at the end
+   * @throws RuntimeFailure if no worker records
+   */
+  public static HotspotSession start(
+      Endpoint endpoint, Path parent, PrintWriter out, PrintWriter err) {
+    Optional<String> obstacle = HotspotCommands.findObstacle();
+    if (obstacle.isPresent()) {
+      throw new RuntimeFailure.Invalid("this command's " + obstacle.get());
+    }
+    if (!Files.isDirectory(parent) || !Files.isWritable(parent)) {
+      throw new IllegalArgumentException(
+          "the recordings need a writable folder, but %s is none"
+              .formatted(parent.toAbsolutePath()));
+    }
+    var session = new HotspotSession(endpoint, parent, out, err);
+    session.startWorkers();
+    return session;
+  }
+
+  private synchronized void startWorkers() {
+    downloads =
+        new WorkerQueries(endpoint, err)
+            .askAll(HotspotCommands.SERVICE, HotspotCommands.START, request, Boolean.class).stream()
+                .map(each ->
+                    CompletableFuture.supplyAsync(
+                        () -> follow(each.worker()), Thread::startVirtualThread))
+                .toList();
+    if (downloads.isEmpty()) {
+      throw new RuntimeFailure.Invalid("no worker can record; one of an earlier release cannot");
+    }
+  }
+
+  /** Keeps a worker's recording until the session ends, and returns its file. */
+  private Optional<Path> follow(NodeInfo worker) {
+    Path file = folder.resolve(worker.id() + ".jfr");
+    try {
+      while (!ended.await(RENEWAL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+        renew(worker);
+      }
+      download(worker, file);
+      return Optional.of(file);
+    } catch (RuntimeFailure | IOException | InterruptedException failed) {
+      var _ = file.toFile().delete();
+      err.printf("%s is left out: %s%n", worker.id(), failed.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private void renew(NodeInfo worker) {
+    try (OperatorClient client = endpoint.client(worker.address())) {
+      WorkerQueries.ask(
+          client, HotspotCommands.SERVICE, HotspotCommands.RENEW, request, Boolean.class);
+    } catch (RuntimeFailure _) {
+      // The lease outlasts a pause, and the download reports a lasting failure.
+    }
+  }
+
+  private void download(NodeInfo worker, Path file) throws IOException {
+    Files.createDirectories(folder);
+    try (OperatorClient client = endpoint.client(worker.address());
+        OutputStream content = Files.newOutputStream(file)) {
+      for (byte[] bytes = fetch(client); bytes.length > 0; bytes = fetch(client)) {
+        content.write(bytes);
+      }
+    }
+  }
+
+  private byte[] fetch(OperatorClient client) {
+    String json = CommandJson.write(request);
+    return CommandJson.readReply(
+        client.query(HotspotCommands.SERVICE, HotspotCommands.FETCH, json, HotspotCommands.LEASE),
+        byte[].class);
+  }
+
+  /** Writes the files and prints the report, once. Blocks. Returns false if there is no report. */
+  public synchronized boolean finish() {
+    if (reported == null) {
+      ended.countDown();
+      reported = report(downloads.stream().flatMap(each -> each.join().stream()).toList());
+    }
+    return reported;
+  }
+
+  private boolean report(List<Path> files) {
+    if (files.isEmpty()) {
+      var _ = folder.toFile().delete();
+      return false;
+    }
+    try {
+      HotspotReport report = HotspotReader.read(files);
+      report.lines().forEach(out::println);
+      Path graph = folder.resolve("flame-graph.html");
+      report.writeFlameGraph(graph);
+      out.printf("%nflame graph: %s (beside it, a .jfr file for each node)%n", graph);
+      return true;
+    } catch (IOException failed) {
+      err.printf("the report in %s is incomplete: %s%n", folder, failed);
+      return false;
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.cusinart.core.internal.debug;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.execution.RunningAttempt;
+import io.cusinart.core.internal.admin.VerbTable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The commands by which {@code cusinart hotspots} records a worker. Thread-safe. This class must
+ * not refer to {@code jdk.jfr}, which a runtime may lack.
+ */
+public final class HotspotCommands implements AutoCloseable {
+  /** The name of the service, whose commands take the role {@code debug}. */
+  public static final String SERVICE = "cusinart-hotspots";
+
+  /** The verb that starts a recording. */
+  public static final String START = "start";
+
+  /** The verb that keeps a recording for another {@link #LEASE}. */
+  public static final String RENEW = "renew";
+
+  /** The verb that stops a recording and returns its next bytes, which are empty at the end. */
+  public static final String FETCH = "fetch";
+
+  /** The time without a command after which a recording is deleted. */
+  public static final Duration LEASE = Duration.ofSeconds(60);
+
+  private static final int MAX_RECORDINGS = 4;
+
+  /** The parameters of all verbs: a name that the caller has chosen for its recording. */
+  public record Request(String id) {}
+
+  private final Supplier<List<RunningAttempt>> attempts;
+  private final Duration lease;
+  private final Map<Request, FlightRecording> recordings = new ConcurrentHashMap<>();
+
+  /** Creates the handler of a worker. */
+  public HotspotCommands(Supplier<List<RunningAttempt>> attempts, Duration lease) {
+    this.attempts = attempts;
+    this.lease = lease;
+  }
+
+  /** Returns the handler to register. */
+  public VerbTable verbs() {
+    return VerbTable.EMPTY
+        .withQuery(START, CommandJson.typed(Request.class, this::start))
+        .withQuery(RENEW, CommandJson.typed(Request.class, request -> renew(request) != null))
+        .withQuery(FETCH, CommandJson.typed(Request.class, this::fetch));
+  }
+
+  /** Returns the reason why this JVM can neither make nor read a recording. */
+  public static Optional<String> findObstacle() {
+    return ModuleLayer.boot().findModule("jdk.jfr").isPresent()
+        ? Optional.empty()
+        : Optional.of("Java runtime lacks the module jdk.jfr; use a full JDK, or add it in jlink");
+  }
+
+  private synchronized boolean start(Request request) {
+    Optional<String> obstacle = findObstacle();
+    if (obstacle.isPresent()) {
+      throw unavailable("its " + obstacle.get());
+    }
+    if (recordings.size() >= MAX_RECORDINGS) {
+      throw unavailable("it makes %s recordings, the limit; try later".formatted(MAX_RECORDINGS));
+    }
+    try {
+      expireLater(request, recordings.computeIfAbsent(request, _ -> new FlightRecording(attempts)));
+      return true;
+    } catch (IllegalStateException failed) {
+      throw unavailable("its Flight Recorder cannot start: " + failed.getMessage());
+    }
+  }
+
+  private void expireLater(Request request, FlightRecording recording) {
+    long leftNanos = lease.toNanos() - recording.idleNanos();
+    if (leftNanos <= 0) {
+      delete(request);
+    } else if (recordings.containsValue(recording)) {
+      CompletableFuture.delayedExecutor(leftNanos, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
+          .execute(() -> expireLater(request, recording));
+    }
+  }
+
+  private FlightRecording renew(Request request) {
+    FlightRecording recording = recordings.get(request);
+    if (recording == null) {
+      throw unavailable(
+          "its recording is gone, because it has restarted or got no request for %s s"
+              .formatted(lease.toSeconds()));
+    }
+    recording.touch();
+    return recording;
+  }
+
+  private byte[] fetch(Request request) {
+    try {
+      byte[] bytes = renew(request).readNext();
+      if (bytes.length == 0) {
+        delete(request);
+      }
+      return bytes;
+    } catch (IOException failed) {
+      delete(request);
+      throw unavailable("its recording cannot be read: " + failed);
+    }
+  }
+
+  private void delete(Request request) {
+    Optional.ofNullable(recordings.remove(request)).ifPresent(each -> each.close());
+  }
+
+  private static RuntimeFailure unavailable(String reason) {
+    return new RuntimeFailure.Unavailable(reason, LEASE);
+  }
+
+  /** Deletes all recordings. */
+  @Override
+  public synchronized void close() {
+    recordings.keySet().forEach(this::delete);
+  }
+}
