@@ -77,7 +77,8 @@ final class HotspotReport {
         .filter(each -> each.getValue() * 100 >= total)
         .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
         .limit(MAX_LINES)
-        .forEach(each -> lines.add("%7s  %s".formatted(percent(each.getValue(), total), each.getKey())));
+        .forEach(
+            each -> lines.add("%7s  %s".formatted(percent(each.getValue(), total), each.getKey())));
     lines.add("");
     lines.add(
         "encoding: %s of the samples"

@@ -2,7 +2,9 @@ package io.cusinart.cli.submit;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.admin.HotspotSession;
+import io.cusinart.cli.admin.SlowestInputs;
 import io.cusinart.cli.driver.DriverProtocol;
 import io.cusinart.cli.driver.DriverWatch;
 import io.cusinart.cli.driver.ProgramLaunch;
@@ -147,6 +149,8 @@ public final class SubmitCommand implements Callable<Integer> {
       // As a property, it also reaches a main that runs on a worker.
       environment.addProperty(CodeSettings.ISOLATE_ALL + "=on");
     }
+    Optional<SlowestInputs> timed = hotspots ? Optional.of(new SlowestInputs()) : Optional.empty();
+    timed.ifPresent(slowest -> environment.addProperty(slowest.property()));
     environment.apply(err);
     configureConnection();
     try {
@@ -154,9 +158,7 @@ public final class SubmitCommand implements Callable<Integer> {
           LocalProgram.load(file, libraries.entries(), mainClass, arguments, err);
       // From here on, settings include the program's application.conf.
       Thread.currentThread().setContextClassLoader(program.loader());
-      if (hotspots) {
-        recordUntilExit(err);
-      }
+      timed.ifPresent(slowest -> recordUntilExit(slowest, err));
       OptionalInt remote = runInClusterIfNeeded(program);
       if (remote.isPresent()) {
         return remote.getAsInt();
@@ -169,11 +171,21 @@ public final class SubmitCommand implements Callable<Integer> {
   }
 
   /** Reports from a shutdown hook, which also runs after {@code System.exit} and Ctrl-C. */
-  private void recordUntilExit(PrintWriter err) {
+  private void recordUntilExit(SlowestInputs slowest, PrintWriter err) {
     List<String> seeds = NodeSettings.defaults().seeds();
     String node = at == null && directory == null && !seeds.isEmpty() ? seeds.getFirst() : at;
-    var session = HotspotSession.start(new Endpoint(node, directory, tls), Path.of(""), err, err);
-    Runtime.getRuntime().addShutdownHook(new Thread(session::finish, "cusinart-hotspots"));
+    var cluster = new Endpoint(node, directory, tls);
+    var session = HotspotSession.start(cluster, Path.of(""), err, err);
+    Runnable report =
+        () -> {
+          session.finish();
+          try {
+            slowest.print(cluster, err, err);
+          } catch (RuntimeFailure failed) {
+            err.println("cusinart submit: the slowest inputs are unknown: " + failed.getMessage());
+          }
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(report, "cusinart-hotspots"));
   }
 
   /** Tests if a worker has started this process. */
