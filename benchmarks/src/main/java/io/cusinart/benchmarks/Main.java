@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
       PoisonCommand.class,
       CodeCommand.class,
       DashboardBenchCommand.class,
+      HotspotsBenchCommand.class,
       CountsCommand.class,
       TasksBenchCommand.class,
       PeersCommand.class,
