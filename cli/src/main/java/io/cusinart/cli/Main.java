@@ -10,6 +10,7 @@ import io.cusinart.cli.admin.HealCommand;
 import io.cusinart.cli.admin.HotspotsCommand;
 import io.cusinart.cli.admin.JobsCommand;
 import io.cusinart.cli.admin.LogsCommand;
+import io.cusinart.cli.admin.ProgramHotspots;
 import io.cusinart.cli.admin.ReplayCommand;
 import io.cusinart.cli.admin.RestartCommand;
 import io.cusinart.cli.admin.ResultsCommand;
@@ -181,7 +182,10 @@ public final class Main implements Runnable {
     // An argument that begins with @ is plain text, or a file that the subcommand itself reads.
     line.setExpandAtFiles(false);
     Optional.ofNullable(line.getSubcommands().get("submit"))
-        .ifPresent(submit -> submit.setStopAtPositional(true));
+        .ifPresent(submit -> {
+          submit.setStopAtPositional(true);
+          submit.<SubmitCommand>getCommand().setProfilers(ProgramHotspots::new);
+        });
     Optional<String> broken =
         Arrays.stream(args).filter(each -> each.contains("\uFFFD")).findFirst();
     if (broken.isPresent()) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A recording of all workers, from its start to its report. Thread-safe. */
-public final class HotspotSession {
+final class HotspotSession {
   private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(5);
 
   private final HotspotCommands.Request request =
@@ -39,8 +40,8 @@ public final class HotspotSession {
   private HotspotSession(Endpoint endpoint, Path parent, PrintWriter out, PrintWriter err) {
     LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
     this.endpoint = endpoint;
-    this.folder =
-        parent.resolve("hotspots-%1$tF-%1$tH%1$tM%1$tS-%2$.4s".formatted(now, request.id()));
+    String time = String.format(Locale.ROOT, "%1$tF-%1$tH%1$tM%1$tS", now);
+    this.folder = parent.resolve("hotspots-" + time + "-" + request.id().substring(0, 4));
     this.out = out;
     this.err = err;
   }
@@ -51,8 +52,7 @@ public final class HotspotSession {
    * @param parent the folder in which the one for the files is created at the end
    * @throws RuntimeFailure if no worker records
    */
-  public static HotspotSession start(
-      Endpoint endpoint, Path parent, PrintWriter out, PrintWriter err) {
+  static HotspotSession start(Endpoint endpoint, Path parent, PrintWriter out, PrintWriter err) {
     Optional<String> obstacle = HotspotCommands.findObstacle();
     if (obstacle.isPresent()) {
       throw new RuntimeFailure.Invalid("this command's " + obstacle.get());
@@ -123,7 +123,7 @@ public final class HotspotSession {
   }
 
   /** Writes the files and prints the report, once. Blocks. Returns false if there is no report. */
-  public synchronized boolean finish() {
+  synchronized boolean finish() {
     if (reported == null) {
       ended.countDown();
       reported = report(downloads.stream().flatMap(each -> each.join().stream()).toList());

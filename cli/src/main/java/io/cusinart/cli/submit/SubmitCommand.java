@@ -2,9 +2,6 @@ package io.cusinart.cli.submit;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.admin.HotspotSession;
-import io.cusinart.cli.admin.SlowestInputs;
 import io.cusinart.cli.driver.DriverProtocol;
 import io.cusinart.cli.driver.DriverWatch;
 import io.cusinart.cli.driver.ProgramLaunch;
@@ -32,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Stack;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterPreprocessor;
@@ -113,6 +111,7 @@ public final class SubmitCommand implements Callable<Integer> {
   @Mixin private EnvironmentOptions environment = new EnvironmentOptions();
   @Mixin private TlsOption tls = new TlsOption();
   @Spec private CommandSpec spec;
+  private Optional<Supplier<ProgramProfiler>> profilers = Optional.empty();
 
   /** Gives each jar of a wildcard that the shell has expanded its own {@code --lib}. */
   static final class ExpandedWildcards implements IParameterPreprocessor {
@@ -127,6 +126,11 @@ public final class SubmitCommand implements Callable<Integer> {
       stack.addAll(SubmitArguments.of(words).normalize(words).reversed());
       return false;
     }
+  }
+
+  /** Provides the implementation of {@code --hotspots}. */
+  public void setProfilers(Supplier<ProgramProfiler> factory) {
+    profilers = Optional.of(factory);
   }
 
   @Override
@@ -149,8 +153,8 @@ public final class SubmitCommand implements Callable<Integer> {
       // As a property, it also reaches a main that runs on a worker.
       environment.addProperty(CodeSettings.ISOLATE_ALL + "=on");
     }
-    Optional<SlowestInputs> timed = hotspots ? Optional.of(new SlowestInputs()) : Optional.empty();
-    timed.ifPresent(slowest -> environment.addProperty(slowest.property()));
+    Optional<ProgramProfiler> profiler = profilers.filter(_ -> hotspots).map(Supplier::get);
+    profiler.ifPresent(each -> environment.addProperty(each.property()));
     environment.apply(err);
     configureConnection();
     try {
@@ -158,7 +162,7 @@ public final class SubmitCommand implements Callable<Integer> {
           LocalProgram.load(file, libraries.entries(), mainClass, arguments, err);
       // From here on, settings include the program's application.conf.
       Thread.currentThread().setContextClassLoader(program.loader());
-      timed.ifPresent(slowest -> recordUntilExit(slowest, err));
+      profiler.ifPresent(each -> each.recordUntilExit(endpoint(), err));
       OptionalInt remote = runInClusterIfNeeded(program);
       if (remote.isPresent()) {
         return remote.getAsInt();
@@ -170,22 +174,10 @@ public final class SubmitCommand implements Callable<Integer> {
     }
   }
 
-  /** Reports from a shutdown hook, which also runs after {@code System.exit} and Ctrl-C. */
-  private void recordUntilExit(SlowestInputs slowest, PrintWriter err) {
+  private Endpoint endpoint() {
     List<String> seeds = NodeSettings.defaults().seeds();
     String node = at == null && directory == null && !seeds.isEmpty() ? seeds.getFirst() : at;
-    var cluster = new Endpoint(node, directory, tls);
-    var session = HotspotSession.start(cluster, Path.of(""), err, err);
-    Runnable report =
-        () -> {
-          session.finish();
-          try {
-            slowest.print(cluster, err, err);
-          } catch (RuntimeFailure failed) {
-            err.println("cusinart submit: the slowest inputs are unknown: " + failed.getMessage());
-          }
-        };
-    Runtime.getRuntime().addShutdownHook(new Thread(report, "cusinart-hotspots"));
+    return new Endpoint(node, directory, tls);
   }
 
   /** Tests if a worker has started this process. */

@@ -77,7 +77,8 @@ final class FlightRecording {
       recording.stop();
       recording.dump(folder.resolve("all.jfr"));
       try (var all = new RecordingFile(folder.resolve("all.jfr"))) {
-        all.write(folder.resolve("own.jfr"), event -> EVENTS.contains(event.getEventType().getName()));
+        all.write(
+            folder.resolve("own.jfr"), event -> EVENTS.contains(event.getEventType().getName()));
       }
       return Files.newInputStream(folder.resolve("own.jfr"));
     } finally {
