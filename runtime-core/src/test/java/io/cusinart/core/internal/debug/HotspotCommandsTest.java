@@ -1,0 +1,85 @@
+package io.cusinart.core.internal.debug;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.services.Admin;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import jdk.jfr.FlightRecorder;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The recordings of a worker. The JVM has only one recorder. */
+@Isolated
+final class HotspotCommandsTest {
+
+  private static String send(HotspotCommands worker, String verb, String id) {
+    String json = CommandJson.write(new HotspotCommands.Request(id));
+    return Stages.join(worker.verbs().handle(new Admin.Command(verb, json)));
+  }
+
+  private static byte[] fetch(HotspotCommands worker) {
+    return CommandJson.read(send(worker, HotspotCommands.FETCH, "a"), byte[].class);
+  }
+
+  private static List<Recording> recordings() {
+    return FlightRecorder.getFlightRecorder().getRecordings();
+  }
+
+  @Test
+  void aFileLacksTheEnvironmentEvenIfAnotherRecordingHasIt(@TempDir Path folder) throws Exception {
+    try (var worker = new HotspotCommands(List::of, HotspotCommands.LEASE);
+        var other = new Recording()) {
+      other.enable("jdk.InitialEnvironmentVariable");
+      other.enable("jdk.InitialSystemProperty");
+      other.start();
+      send(worker, HotspotCommands.START, "a");
+      System.gc();
+
+      byte[] bytes = fetch(worker);
+
+      assertThat(fetch(worker)).isEmpty();
+      assertThat(recordings()).containsExactly(other);
+      assertThat(RecordingFile.readAllEvents(Files.write(folder.resolve("a.jfr"), bytes)))
+          .extracting(event -> event.getEventType().getName())
+          .contains("jdk.GarbageCollection")
+          .isSubsetOf("jdk.GarbageCollection", "jdk.ExecutionSample", TaskStatesEvent.NAME);
+      assertThat(new String(bytes, ISO_8859_1))
+          .doesNotContain(System.getenv("PATH"), System.getProperty("java.home"));
+    }
+  }
+
+  @Test
+  void aRecordingEndsWhenItsCommandIsSilent() {
+    try (var worker = new HotspotCommands(List::of, Duration.ofMillis(200))) {
+      send(worker, HotspotCommands.START, "a");
+
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> recordings().isEmpty());
+
+      assertThatThrownBy(() -> fetch(worker)).hasMessageContaining("its recording is gone");
+    }
+  }
+
+  @Test
+  void aWorkerMakesFourRecordingsAndEndsThemWhenItCloses() {
+    try (var worker = new HotspotCommands(List::of, HotspotCommands.LEASE)) {
+      IntStream.range(0, 4).forEach(id -> send(worker, HotspotCommands.START, "" + id));
+
+      assertThatThrownBy(() -> send(worker, HotspotCommands.START, "fifth"))
+          .isInstanceOf(RuntimeFailure.Unavailable.class)
+          .hasMessageContaining("4 recordings, the limit");
+    }
+    assertThat(recordings()).isEmpty();
+  }
+}
