@@ -57,12 +57,12 @@ final class HotspotSession {
     if (obstacle.isPresent()) {
       throw new RuntimeFailure.Invalid("this command's " + obstacle.get());
     }
-    if (!Files.isDirectory(parent) || !Files.isWritable(parent)) {
+    var session = new HotspotSession(endpoint, parent, out, err);
+    if (!session.folder.toFile().mkdir() || !session.folder.toFile().delete()) {
       throw new IllegalArgumentException(
-          "the recordings need a writable folder, but %s is none"
+          "the recordings need a writable folder, but %s is missing or read-only"
               .formatted(parent.toAbsolutePath()));
     }
-    var session = new HotspotSession(endpoint, parent, out, err);
     session.startWorkers();
     return session;
   }
