@@ -62,7 +62,7 @@ final class HotspotsIT {
 
   @Test
   void aProgramThatExitsGetsItsHottestLineAndItsSlowestInputs() throws IOException {
-    String at = startWorker(List.of());
+    String at = startWorker(List.of("-Dcusinart.code.shipping=on"));
     Files.writeString(directory.resolve("App.java"), APP);
 
     JavaProcess program = start(List.of(), "submit", "--hotspots", "--at", at, "App.java");
