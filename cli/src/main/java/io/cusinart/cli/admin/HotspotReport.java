@@ -1,6 +1,6 @@
 package io.cusinart.cli.admin;
 
-import io.cusinart.core.internal.code.UserFrames;
+import io.cusinart.core.internal.exceptions.ProgramLines;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -23,12 +23,6 @@ final class HotspotReport {
   private static final String RUNTIME = "(Cusinart and the JDK)";
   private static final Pattern ENCODERS =
       Pattern.compile("(io\\.cusinart\\.core\\.serialization|com\\.esotericsoftware)\\..*");
-
-  /** The packages on a worker that {@link UserFrames} would take for the user's. */
-  private static final Pattern LIBRARIES =
-      Pattern.compile(
-          "(io\\.(cusinart\\.(cli|http|testkit)|netty|vertx|micrometer|prometheus)|org\\.(apache\\.pekko"
-              + "|agrona|HdrHistogram)|com\\.(fasterxml|google\\.protobuf)|scala|picocli)\\..*");
 
   /**
    * The figures of a worker.
@@ -61,10 +55,7 @@ final class HotspotReport {
   }
 
   private static Optional<String> userLineOf(List<StackTraceElement> stack) {
-    return UserFrames.lineOf(
-            stack.stream()
-                .filter(each -> !LIBRARIES.matcher(each.getClassName()).matches())
-                .toArray(StackTraceElement[]::new))
+    return ProgramLines.find(stack.stream().map(StackTraceElement::toString).toList())
         .map(line -> line.replaceAll("[()]", ""));
   }
 

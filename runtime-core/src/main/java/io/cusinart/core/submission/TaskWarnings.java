@@ -2,7 +2,6 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.TaskId;
 import io.cusinart.api.internal.IsolatedComputation;
-import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.internal.placement.AvoidedNode;
 import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.internal.placement.WorkerDeath;
@@ -81,8 +80,7 @@ final class TaskWarnings {
 
   private static String describe(EncodedTask task, Reply.Located place) {
     String input =
-        Optional.ofNullable(task.origin())
-            .flatMap(origin -> JobInput.in(origin.headers()))
+        task.firstInput()
             .map(first -> first.plus(place.element()).describeInput())
             .orElse("task " + place.task());
     return "; it is " + input + place.line().map(line -> ", now at " + line).orElse("");

@@ -1,7 +1,7 @@
 package io.cusinart.core.internal.code;
 
+import io.cusinart.core.internal.exceptions.ProgramLines;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -35,21 +35,12 @@ public final class UserFrames {
         PRINTED.matcher(printed.split("Caused by", 2)[0]).results().map(each -> each.group(1)));
   }
 
-  /** The runtime calls the user's code, which calls libraries in other packages. */
+  /** Libraries of the runtime count too, because a build may have its own copy of them. */
   private static Optional<String> select(Stream<String> frames) {
-    List<String> foreign =
+    return ProgramLines.select(
         frames
             .filter(each -> !JDK.matcher(each).matches() && !BuildClassLoader.belongsToNode(each))
             .filter(each -> !each.contains("$$Lambda"))
-            .toList();
-    return foreign.stream()
-        .filter(each -> rootOf(each).equals(rootOf(foreign.getLast())))
-        .findFirst();
-  }
-
-  /** Returns up to two leading parts of a frame's package. */
-  private static List<String> rootOf(String frame) {
-    List<String> parts = List.of(frame.substring(0, frame.indexOf('(')).split("\\.", -1));
-    return parts.subList(0, Math.clamp(parts.size() - 2L, 0, 2));
+            .toList());
   }
 }

@@ -16,29 +16,32 @@ public final class ProgramLines {
    */
   private static final Pattern FOREIGN =
       Pattern.compile(
-          "(java|jdk|sun|scala|picocli|ch\\.qos|io\\.(netty|vertx)|org\\.(apache\\.pekko|slf4j))\\."
-              + "|com\\.(sun|esotericsoftware|fasterxml|typesafe)\\."
+          "(javax?|jdk|sun|scala|picocli|ch\\.qos|io\\.(netty|vertx|micrometer|prometheus))\\."
+              + "|org\\.(apache\\.pekko|agrona|HdrHistogram|slf4j)\\."
+              + "|com\\.(sun|esotericsoftware|fasterxml|google\\.protobuf|typesafe)\\."
               + "|io\\.cusinart\\.(?!samples\\.|core\\.[A-Z])|[^(]*\\$\\$Lambda");
 
   private static final Pattern LOADER_AND_MODULE = Pattern.compile("^[^(]*/(?!0x)");
-  private static final Pattern ROOT_PACKAGE = Pattern.compile("^((?:[a-z][^.(]*\\.){0,2}).*");
   private static final String FRAME_PREFIX = "\tat ";
 
   private ProgramLines() {}
 
-  /**
-   * Returns the innermost frame of the program, such as {@code Shop.price(Shop.java:17)}. The
-   * outermost frame that belongs neither to the JDK nor to the runtime tells the program's package,
-   * so that the frames of the libraries that it calls are skipped.
-   */
+  /** Returns the innermost frame of the program, such as {@code Shop.price(Shop.java:17)}. */
   public static Optional<String> find(List<String> frames) {
-    List<String> candidates =
+    return select(
         frames.stream()
             .map(frame -> LOADER_AND_MODULE.matcher(frame).replaceFirst(""))
             .filter(frame -> !FOREIGN.matcher(frame).lookingAt())
-            .toList();
+            .toList());
+  }
+
+  /**
+   * Selects the program's line from the frames that belong neither to the JDK nor to the runtime.
+   * The runtime calls the user's code, which calls libraries in other packages.
+   */
+  public static Optional<String> select(List<String> candidates) {
     return candidates.stream()
-        .filter(frame -> rootPackageOf(frame).equals(rootPackageOf(candidates.getLast())))
+        .filter(each -> rootOf(each).equals(rootOf(candidates.getLast())))
         .findFirst();
   }
 
@@ -60,7 +63,9 @@ public final class ProgramLines {
     return trace.toString();
   }
 
-  private static String rootPackageOf(String frame) {
-    return ROOT_PACKAGE.matcher(frame).replaceFirst("$1");
+  /** Returns up to two leading parts of a frame's package. */
+  private static List<String> rootOf(String frame) {
+    List<String> parts = List.of(frame.split("\\(", 2)[0].split("\\.", -1));
+    return parts.subList(0, Math.clamp(parts.size() - 2L, 0, 2));
   }
 }
