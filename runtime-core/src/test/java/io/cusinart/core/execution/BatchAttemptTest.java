@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.NodeId;
+import io.cusinart.api.Stages;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.internal.debug.StackCommands;
 import io.cusinart.core.protocol.Orders;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Finished;
@@ -18,6 +21,7 @@ import io.cusinart.core.protocol.Reply.Unusable;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.services.Admin;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -109,6 +113,11 @@ final class BatchAttemptTest {
           }
           throw new InterruptedException("as told");
         }
+        case "stack" -> {
+          var view = new RunningAttempt(Objects.requireNonNull(current));
+          var list = new Admin.Command(StackCommands.LIST, "{}");
+          return Stages.join(new StackCommands(() -> List.of(view)).verbs().handle(list));
+        }
         case "30 KB" -> {
           return "x".repeat(30_000);
         }
@@ -130,6 +139,16 @@ final class BatchAttemptTest {
     var reply = (Finished) replies.getFirst();
     assertThat(reply.load()).isEqualTo(LOAD);
     assertThat(reply.timing().ranNanos()).isPositive();
+  }
+
+  @Test
+  void theCommandForStacksNamesTheElementThatRuns() {
+    run(new Scripted(), List.of("a", "b", "stack", "d"));
+
+    String reply = String.valueOf(values(finished()).get(2));
+    assertThat(CommandJson.read(reply, StackCommands.Attempt[].class))
+        .extracting(each -> Objects.requireNonNull(each.running()).task())
+        .containsExactly("t-1-3");
   }
 
   @Test
