@@ -76,7 +76,7 @@ final class HotspotSession {
                         () -> follow(each.worker()), Thread::startVirtualThread))
                 .toList();
     if (downloads.isEmpty()) {
-      throw new RuntimeFailure.Invalid("no worker can record; one of an earlier release cannot");
+      throw new RuntimeFailure.Invalid("no worker can record; see the reasons above");
     }
   }
 

@@ -56,7 +56,10 @@ final class WorkerQueries {
       try {
         return ask(client, service, verb, parameters, type);
       } catch (RuntimeFailure.Invalid refused) {
-        throw new RuntimeFailure.Unavailable(String.valueOf(refused.getMessage()), Duration.ZERO);
+        throw new RuntimeFailure.Unavailable(
+            "it refuses the request, and may run an earlier release (%s)"
+                .formatted(refused.getMessage()),
+            Duration.ZERO);
       }
     });
   }

@@ -3,6 +3,7 @@ package io.cusinart.core.execution;
 import static io.cusinart.core.execution.ThrowableFormatter.ACTOR_PACKAGE;
 
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.exceptions.BodyFrames;
 import io.cusinart.core.internal.exceptions.ProgramLines;
 import io.cusinart.core.internal.isolation.ChildJvms;
 import io.cusinart.core.protocol.Reply;

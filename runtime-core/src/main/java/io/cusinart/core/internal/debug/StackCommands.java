@@ -1,9 +1,9 @@
 package io.cusinart.core.internal.debug;
 
 import io.cusinart.api.TaskId;
-import io.cusinart.core.execution.BodyFrames;
 import io.cusinart.core.execution.RunningAttempt;
 import io.cusinart.core.internal.admin.VerbTable;
+import io.cusinart.core.internal.exceptions.BodyFrames;
 import io.cusinart.core.internal.isolation.ChildJvms;
 import java.util.ArrayList;
 import java.util.HashMap;

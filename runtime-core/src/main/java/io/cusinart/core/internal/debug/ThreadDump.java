@@ -10,6 +10,7 @@ import io.cusinart.core.datadir.TemporaryDirectory;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -37,7 +38,7 @@ final class ThreadDump {
   /**
    * Passes each thread to an action, so that only one of them is in memory. Blocks.
    *
-   * @throws RuntimeFailure.Invalid if the dump, which the JDK writes only to a file, fails
+   * @throws RuntimeFailure.Unavailable if the dump, which the JDK writes only to a file, fails
    */
   static void forEach(Consumer<Entry> action) {
     try {
@@ -51,9 +52,10 @@ final class ThreadDump {
         TemporaryDirectory.delete(directory);
       }
     } catch (IOException failed) {
-      throw new RuntimeFailure.Invalid(
-          "the worker cannot write a thread dump to its temporary directory (%s); free some space, or leave out --threads"
-              .formatted(failed.getMessage()));
+      throw new RuntimeFailure.Unavailable(
+          "it cannot write a thread dump to its temporary directory (%s); free some space, or leave out --threads"
+              .formatted(failed.getMessage()),
+          Duration.ZERO);
     }
   }
 

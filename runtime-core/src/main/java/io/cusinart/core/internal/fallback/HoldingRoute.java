@@ -59,8 +59,9 @@ final class HoldingRoute implements ExecutorRef {
     // A request that is dropped is lost like one in transit, which a later status query detects.
     var _ =
         switch (request) {
-          case Request.RunTask _, Request.Cancel _, Request.Recall _ -> queue.send(request);
-          case Request.StatusQuery _, Request.Backlog _, Request.Locate _ -> queue.trySend(request);
+          case Request.RunTask _, Request.Cancel _, Request.Recall _, Request.Locate _ ->
+              queue.send(request);
+          case Request.StatusQuery _, Request.Backlog _ -> queue.trySend(request);
         };
   }
 

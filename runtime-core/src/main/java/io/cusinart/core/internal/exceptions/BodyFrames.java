@@ -1,6 +1,5 @@
-package io.cusinart.core.execution;
+package io.cusinart.core.internal.exceptions;
 
-import io.cusinart.core.internal.exceptions.StackFrames;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -9,7 +8,7 @@ import java.util.Set;
 public final class BodyFrames {
 
   private static final Set<String> CALLERS =
-      Set.of(AttemptBody.class.getName(), BatchAttempt.class.getName());
+      Set.of("io.cusinart.core.execution.AttemptBody", "io.cusinart.core.execution.BatchAttempt");
 
   private BodyFrames() {}
 
