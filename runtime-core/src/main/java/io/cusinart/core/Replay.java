@@ -20,6 +20,7 @@ import io.cusinart.core.serialization.StatelessComputations;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.settings.ProgramClassLoader;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +138,12 @@ public final class Replay {
   /** Runs the lazy steps of a result, as a worker does when it stores the parts. */
   private static <E> Parts<E> evaluate(Parts<E> parts) {
     try (Stream<E> lazy = parts.elements()) {
-      List<E> elements = lazy.sequential().peek(parts.partOf()::applyAsInt).toList();
+      var elements = new ArrayList<E>();
+      lazy.sequential()
+          .forEachOrdered(element -> {
+            var _ = parts.partOf().applyAsInt(element);
+            elements.add(element);
+          });
       return new Parts<>(elements.stream(), parts.count(), parts.partOf());
     }
   }
