@@ -1,12 +1,14 @@
 package io.cusinart.core.protocol;
 
 import io.cusinart.core.internal.context.ContextHeaders;
+import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.core.transport.MessageReader;
 import io.cusinart.core.transport.MessageWriter;
 import io.netty.buffer.ByteBuf;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,7 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
   private static final int LOCATE = 6;
 
   private static final int KEY_BYTES = 40;
+  private static final int MAX_CHAR_BYTES = 3;
 
   /** An index of a batch element takes at most three bytes. */
   private static final int INDEX_BYTES = 3;
@@ -42,8 +45,15 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
   private static int originBytes(Request.RunTask task) {
     Origin origin = task.originOrNone();
     Payload locations = origin.inputs();
-    int headerBytes = origin.headers().isEmpty() ? 0 : ContextHeaders.sizeOf(origin.headers());
+    int headerBytes = origin.headers().isEmpty() ? 0 : headerBytes(origin.headers());
     return headerBytes + (locations == null ? 0 : locations.size());
+  }
+
+  /** Estimates the header of a job, which most batches have, without encoding it. */
+  private static int headerBytes(Map<String, String> headers) {
+    Map<String, String> others = JobInput.removeFrom(headers);
+    return MAX_CHAR_BYTES * JobInput.textIn(headers).length()
+        + (others.isEmpty() ? 0 : ContextHeaders.sizeOf(others));
   }
 
   private static int indexBytes(Request.RunTask task) {

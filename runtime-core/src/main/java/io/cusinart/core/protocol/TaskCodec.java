@@ -4,6 +4,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Priority;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtobufReader;
@@ -65,6 +66,7 @@ final class TaskCodec {
   private static final int HEADERS = 38;
   private static final int EXCEPTIONS = 39;
   private static final int WRITES = 40;
+  private static final int JOB_INPUT = 44;
 
   int kind;
   long firstNanos;
@@ -105,6 +107,7 @@ final class TaskCodec {
   private @Nullable Payload inputs;
   private boolean recomputation;
   private Map<String, String> headers = Map.of();
+  private @Nullable String jobInput;
   private List<String> exceptions = List.of();
 
   /** Reads a message. */
@@ -147,7 +150,7 @@ final class TaskCodec {
       case WRITES -> writes = StateToken.fromBytes(in.bytes());
       case PROVEN -> proven = in.flag();
       case LOAD -> load = LoadFields.read(in.nested());
-      case PROGRAM, BUILD, OUTPUT, PARENT, INPUTS, RECOMPUTATION, HEADERS, EXCEPTIONS ->
+      case PROGRAM, BUILD, OUTPUT, PARENT, INPUTS, RECOMPUTATION, HEADERS, EXCEPTIONS, JOB_INPUT ->
           readOriginField(field, in);
       default -> in.skip();
     }
@@ -167,6 +170,7 @@ final class TaskCodec {
       case OUTPUT -> output = in.flag();
       case INPUTS -> inputs = in.bytes(Payload::new);
       case RECOMPUTATION -> recomputation = in.flag();
+      case JOB_INPUT -> jobInput = in.text();
       case HEADERS -> readHeader(in.nested());
       case EXCEPTIONS -> exceptions = append(exceptions, in.text());
       default -> parent = readKey(in.nested()).task();
@@ -190,9 +194,10 @@ final class TaskCodec {
   /** Returns the origin of a task, or null if it has none. */
   @Nullable Origin origin() {
     boolean unrelated = build == 0 && parent == null && inputs == null && !recomputation;
-    return unrelated && headers.isEmpty() && exceptions.isEmpty()
+    Map<String, String> all = jobInput == null ? headers : JobInput.addTo(headers, jobInput);
+    return unrelated && all.isEmpty() && exceptions.isEmpty()
         ? null
-        : new Origin(program, build, output, parent, inputs, recomputation, headers, exceptions);
+        : new Origin(program, build, output, parent, inputs, recomputation, all, exceptions);
   }
 
   private void readKeyField(int field, ProtobufReader in) {
@@ -356,13 +361,22 @@ final class TaskCodec {
     writeBytes(out, INPUTS, Objects.requireNonNullElse(origin.inputs(), Payload.EMPTY));
     out.flag(RECOMPUTATION, origin.recomputation());
     if (!origin.headers().isEmpty()) {
-      // Sorted, so that equal tasks have equal bytes.
-      new TreeMap<>(origin.headers())
-          .forEach((name, value) -> out.nested(HEADERS, each -> writeTexts(each, name, value, "")));
+      writeHeaders(out, origin.headers());
     }
     for (int i = 0; i < origin.exceptions().size(); i++) {
       out.text(EXCEPTIONS, origin.exceptions().get(i));
     }
+  }
+
+  /** The header of a job has a field of its own, which costs less, because most batches have it. */
+  private static void writeHeaders(ProtobufWriter out, Map<String, String> headers) {
+    Map<String, String> others = JobInput.removeFrom(headers);
+    if (!others.isEmpty()) {
+      // Sorted, so that equal tasks have equal bytes.
+      new TreeMap<>(others)
+          .forEach((name, value) -> out.nested(HEADERS, each -> writeTexts(each, name, value, "")));
+    }
+    out.text(JOB_INPUT, JobInput.textIn(headers));
   }
 
   static ProtobufWriter writeIdentity(ProtobufWriter out, long identity) {

@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Flow;
 import java.util.random.RandomGenerator;
@@ -469,7 +468,7 @@ public final class PendingTask {
     List<Decision.Chosen> made = decisions;
     long fetched = fetchedBytes();
     long elapsedNanos = endedNanos - submittedNanos;
-    Optional<JobInput> input = task.firstInput();
+    String input = task.origin() == null ? "" : JobInput.textIn(task.origin().headers());
     return new CompletedTaskHistory.CompletedTask(
         first,
         task.outcomes(),
@@ -478,6 +477,6 @@ public final class PendingTask {
                 TaskTrace.explain(first, state, cost, made, lastWait, fetched),
                 HangReports.attemptsOf(over, place),
                 Duration.ofNanos(elapsedNanos),
-                input));
+                JobInput.parse(input)));
   }
 }

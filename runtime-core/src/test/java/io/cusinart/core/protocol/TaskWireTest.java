@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.Outcome;
+import io.cusinart.api.Priority;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.TestSeed;
+import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
@@ -17,6 +19,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -165,6 +168,21 @@ final class TaskWireTest {
             .isEqualTo(reply);
       }
     });
+  }
+
+  @Test
+  void headerOfAJobArrivesAloneAndBesideOthers() {
+    for (Map<String, String> others : List.of(Map.<String, String>of(), Map.of("trace", "7"))) {
+      Origin origin = Origin.NONE.withHeaders(new JobInput("prés", "input #", 17).addTo(others));
+      var key = new AttemptKey(new TaskId(1, 2), 1, 3);
+      var task =
+          new Request.RunTask(
+              key, 1, 1, false, Priority.NORMAL, Payload.EMPTY, Payload.EMPTY, null, 0, origin);
+      ByteBuf message = Unpooled.buffer();
+      RequestCodec.INSTANCE.write(task, message);
+
+      assertThat(RequestCodec.INSTANCE.read(input(message))).isEqualTo(task);
+    }
   }
 
   private static ProtobufReader input(ByteBuf message) {

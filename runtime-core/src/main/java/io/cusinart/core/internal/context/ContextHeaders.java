@@ -27,6 +27,9 @@ public final class ContextHeaders {
     if (!headers.containsKey(name)) {
       return headers;
     }
+    if (headers.size() == 1) {
+      return Map.of();
+    }
     var others = new HashMap<>(headers);
     others.remove(name);
     return Map.copyOf(others);

@@ -30,27 +30,44 @@ public record JobInput(String job, String pattern, long index) {
 
   /** Reads the header; empty if it is missing or malformed. */
   public static Optional<JobInput> in(Map<String, String> headers) {
-    String value = headers.get(NAME);
-    if (value == null) {
-      return Optional.empty();
-    }
-    String[] parts = value.split("\t", 3);
+    return parse(textIn(headers));
+  }
+
+  /** Returns the value of the header; empty if it is missing. */
+  public static String textIn(Map<String, String> headers) {
+    return headers.getOrDefault(NAME, "");
+  }
+
+  /** Reads the value of the header; empty if it is malformed. */
+  public static Optional<JobInput> parse(String value) {
+    int first = value.indexOf('\t');
+    int second = value.indexOf('\t', first + 1);
     try {
-      return parts.length < 3
+      return second < 0
           ? Optional.empty()
-          : Optional.of(new JobInput(parts[2], parts[1], Long.parseLong(parts[0])));
+          : Optional.of(
+              new JobInput(
+                  value.substring(second + 1),
+                  value.substring(first + 1, second),
+                  Long.parseLong(value, 0, first, 10)));
     } catch (NumberFormatException _) {
       return Optional.empty();
     }
   }
 
-  static Map<String, String> removeFrom(Map<String, String> headers) {
+  /** Returns the headers without this one. */
+  public static Map<String, String> removeFrom(Map<String, String> headers) {
     return ContextHeaders.remove(headers, NAME);
   }
 
   /** Returns the headers with this one. */
   public Map<String, String> addTo(Map<String, String> headers) {
-    Map<String, String> header = Map.of(NAME, index + "\t" + pattern + "\t" + job);
+    return addTo(headers, index + "\t" + pattern + "\t" + job);
+  }
+
+  /** Returns the headers with this value of the header. */
+  public static Map<String, String> addTo(Map<String, String> headers, String value) {
+    Map<String, String> header = Map.of(NAME, value);
     return headers.isEmpty() ? header : ContextHeaders.merge(headers, header);
   }
 
