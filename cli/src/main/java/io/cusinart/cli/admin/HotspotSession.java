@@ -122,6 +122,11 @@ final class HotspotSession {
         byte[].class);
   }
 
+  /** Waits until another thread ends the recording, but not longer than the given time. */
+  void awaitEnd(Duration timeout) throws InterruptedException {
+    var _ = ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
   /** Writes the files and prints the report, once. Blocks. Returns false if there is no report. */
   synchronized boolean finish() {
     if (reported == null) {

@@ -42,7 +42,7 @@ public final class HotspotsCommand implements Callable<Integer> {
     var session = HotspotSession.start(endpoint, parent, spec.commandLine().getOut(), err);
     Runtime.getRuntime().addShutdownHook(new Thread(session::finish, "cusinart-hotspots"));
     err.printf("recording for %s s; Ctrl-C ends it sooner%n", seconds);
-    Thread.sleep(Duration.ofSeconds(seconds));
+    session.awaitEnd(Duration.ofSeconds(seconds));
     return session.finish() ? ExitStatus.DONE : ExitStatus.FAILED;
   }
 }
