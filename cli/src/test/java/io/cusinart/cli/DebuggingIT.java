@@ -110,7 +110,8 @@ final class DebuggingIT {
 
   @Test
   void stackNamesTheInputThatHangsAndItsReplayHangsToo() {
-    JavaProcess program = programs.start("submit", program(), "hang");
+    JavaProcess program =
+        programs.start("submit", program(), "hang", "" + directory.resolve("hang"));
     program.awaitLine("[node-1] waiting"::equals, "the hanging input", UpProcess.TIMEOUT);
     up.awaitOutput("stack --threads", "input 317 of lookups", "locks and other threads on node-1");
     String line =
@@ -131,7 +132,7 @@ final class DebuggingIT {
   @ParameterizedTest
   @ValueSource(strings = {"timeout", "isolated"})
   void aTimeoutNamesItsLineAndIsReplayedAfterTheProgram(String name) {
-    List<String> lines = programs.run(1, "submit", program(), name);
+    List<String> lines = programs.run(1, "submit", program(), name, "" + directory.resolve(name));
     assertThat(lines).anyMatch(line -> line.contains("; it was at Orders.awaitReply(Orders.java:"));
 
     JavaProcess replay = programs.start("replay", latestFailure());
