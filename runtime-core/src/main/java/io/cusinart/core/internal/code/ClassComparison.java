@@ -89,7 +89,7 @@ final class ClassComparison {
     return erasesVariables ? LocalVariables.erase(steps) : steps;
   }
 
-  /** Loads constants anew, because the instruction depends on their place in the old pool. */
+  /** Loads constants again, because the instruction depends on their place in the old pool. */
   private static void copy(CodeElement step, CodeBuilder code) {
     if (step instanceof ConstantInstruction constant) {
       code.loadConstant(constant.constantValue());

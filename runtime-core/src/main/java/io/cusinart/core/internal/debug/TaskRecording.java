@@ -54,7 +54,7 @@ public record TaskRecording(
   public record Code(List<CodeFile> files, String classHash, SerializationSettings serialization) {}
 
   /**
-   * What a task had besides its computation and its input.
+   * The data that a task had besides its computation and its input.
    *
    * @param results the shared results that it depends on
    * @param variables the names of its program's environment variables, whose values may be secrets
