@@ -27,8 +27,8 @@ public sealed interface Delivery {
    * tasks may have caused both deaths, the task first runs once more on its own.
    *
    * @param attempts maximum number of starts, 1 to 100, including hedges and retries after
-   *     failures; if it is above 1, a start on a worker that lacks a {@linkplain
-   *     TaskContext#service service} of the task is not counted
+   *     failures; if it is above 1, a start is not counted if its worker is drained or restarted
+   *     before the task has ended, or lacks a {@linkplain TaskContext#service service} of the task
    */
   record AtLeastOnce(int attempts) implements Delivery {
 

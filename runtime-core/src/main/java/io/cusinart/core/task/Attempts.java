@@ -37,8 +37,8 @@ final class Attempts {
   /** The attempts up to this number were sent before a supervised worker of the task died. */
   private int sentBeforeDeath;
 
-  /** The number of the last attempt whose node began to leave in an orderly way; 0 if none. */
-  private int drained;
+  /** The incarnations that began to leave in an orderly way before an attempt had a result. */
+  private Set<Long> drained = Set.of();
 
   private int sent;
   private int failures;
@@ -176,10 +176,13 @@ final class Attempts {
   }
 
   void recordDraining(long incarnation) {
-    for (Attempt attempt : outstanding()) {
-      if (attempt.incarnation() == incarnation) {
+    for (Attempt attempt : all) {
+      // A node may give up an attempt before the submitter learns that it drains.
+      if (attempt.incarnation() == incarnation
+          && (attempt.outstanding() || attempt.end() == End.CANCELLED)) {
         poisonGuard.nodeLeaving(incarnation);
-        drained = Math.max(drained, attempt.number());
+        drained = new HashSet<>(drained);
+        drained.add(incarnation);
       }
     }
   }
@@ -255,7 +258,19 @@ final class Attempts {
 
   /** Returns how many attempts are used up, without those that still run on trusted nodes. */
   int countSpent() {
-    return Math.max(poisonGuard.deaths().size(), startedOrLost() - uncounted - open().size());
+    return Math.max(poisonGuard.deaths().size(), countUsed() - open().size());
+  }
+
+  /** Returns how many attempts count to a limit above one. */
+  private int countUsed() {
+    long stopped = drained.isEmpty() ? 0 : all.stream().filter(this::wasStopped).count();
+    return startedOrLost() - uncounted - (int) stopped;
+  }
+
+  /** Returns whether an attempt has ended because its node was stopped in an orderly way. */
+  private boolean wasStopped(Attempt attempt) {
+    return (attempt.end() == End.CANCELLED || attempt.end() == End.LOST)
+        && drained.contains(attempt.incarnation());
   }
 
   /** Replaces the attempt with the same number. */
@@ -331,7 +346,7 @@ final class Attempts {
 
   /** Returns whether one more attempt stays within these limits. */
   boolean allowAnother(int maxAttempts, int maxNodeDeaths) {
-    return startedOrLost() - uncounted < maxAttempts
+    return (maxAttempts > 1 ? countUsed() : startedOrLost() - uncounted) < maxAttempts
         && !poisonGuard.isConvicted()
         && poisonGuard.countPossibleDeaths(outstanding()) < maxNodeDeaths;
   }
@@ -380,14 +395,14 @@ final class Attempts {
 
   private String describeLastLoss() {
     return all.stream()
-        .filter(a -> a.end() == End.LOST || (a.end() == End.CANCELLED && a.number() == drained))
+        .filter(a -> a.end() == End.LOST || wasStopped(a))
         .reduce((_, last) -> last)
         .map(a -> "attempt %s was lost %s".formatted(a.number(), describePlaceOfLoss(a)))
         .orElse("no attempt was answered");
   }
 
   private String describePlaceOfLoss(Attempt lost) {
-    if (lost.number() == drained) {
+    if (wasStopped(lost)) {
       return "with node %s, which was restarted or stopped before the task had ended"
           .formatted(lost.node());
     }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *       whose node is not known to be gone for good.
  *   <li>No more attempts are started than the delivery allows, whether after a loss, after a
  *       failure or as a hedge. A rejected attempt was not started. If the delivery allows more than
- *       one start, an attempt on a node that lacks a service does not count, and that node gets no
- *       other.
+ *       one start, an attempt does not count if an orderly stop has ended it, or if its node lacks
+ *       a service; that node gets no other.
  *   <li>With at-most-once delivery a task is never started twice; with at-least-once delivery it is
  *       moved to another node as soon as its node is suspected.
  *   <li>A failed task is retried only if its body threw, and the failure is transient or the

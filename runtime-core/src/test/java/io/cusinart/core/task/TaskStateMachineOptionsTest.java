@@ -259,8 +259,7 @@ final class TaskStateMachineOptionsTest {
           runningOnA(Options.DEFAULT.withHedging().withDelivery(Delivery.atLeastOnce(2)));
       two.startHedge();
       attemptPlaced(two, B);
-      two.nodeDraining(A);
-      two.nodeGone(A);
+      two.attemptMissing(1, A);
 
       assertThat(two.attemptMissing(2, B))
           .isEqualTo(

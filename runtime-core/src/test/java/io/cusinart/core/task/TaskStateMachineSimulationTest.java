@@ -8,6 +8,7 @@ import io.cusinart.api.Delivery;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
+import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.TestSeed;
 import java.time.Duration;
@@ -309,15 +310,25 @@ final class TaskStateMachineSimulationTest {
       act("sent " + attempt + " to " + node, step);
     }
 
+    /** Returns whether an attempt has ended without a result on a node that was drained. */
+    private boolean wasStopped(Sent to) {
+      return draining.contains(to.incarnation())
+          && machine.receipt().stream()
+              .filter(each -> each.number() == to.attempt())
+              .anyMatch(
+                  each -> each.end() == Receipt.End.CANCELLED || each.end() == Receipt.End.LOST);
+    }
+
     /** Counts the attempts that may have started, independently of the code under test. */
     private void checkStarts() {
+      long allowed =
+          options.delivery() instanceof Delivery.AtLeastOnce(int attempts) ? attempts : 1;
       long mayHaveStarted =
           sent.stream()
               .filter(to -> !refused.contains(to.attempt()))
               .filter(to -> !givenUpUnstarted.contains(to.attempt()))
+              .filter(to -> allowed == 1 || !wasStopped(to))
               .count();
-      long allowed =
-          options.delivery() instanceof Delivery.AtLeastOnce(int attempts) ? attempts : 1;
       assertThat(mayHaveStarted).as("starts in %s", trace).isLessThanOrEqualTo(allowed);
     }
   }

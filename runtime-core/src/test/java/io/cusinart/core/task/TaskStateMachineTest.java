@@ -40,6 +40,26 @@ final class TaskStateMachineTest {
   }
 
   @Test
+  void orderlyStopsUseUpNoAttempt() {
+    machine.attemptPlaced(NODE_A, A);
+    endAttempt(machine, 1, A, new AttemptResult.GivenUp(true));
+    machine.nodeDraining(A);
+    machine.attemptPlaced(NODE_B, B);
+    machine.nodeDraining(B);
+    assertThat(endAttempt(machine, 2, B, new AttemptResult.GivenUp(true)))
+        .isEqualTo(new TaskAction.Dispatch(3, Set.of(A, B)));
+
+    machine.attemptPlaced(NODE_A, 3);
+    machine.nodeDraining(3);
+    assertThat(machine.nodeGone(3)).isInstanceOf(TaskAction.Dispatch.class);
+
+    machine.attemptPlaced(NODE_B, 4);
+    assertThat(machine.attemptMissing(4, 4)).isInstanceOf(TaskAction.Dispatch.class);
+    machine.attemptPlaced(NODE_A, 5);
+    assertThat(machine.nodeGone(5)).isEqualTo(unknown("attempt 5 was lost with node a"));
+  }
+
+  @Test
   void taskWithoutAnEligibleNodeIsRejected() {
     assertThat(machine.noNodeFound("nobody is up", false))
         .isEqualTo(
@@ -233,8 +253,7 @@ final class TaskStateMachineTest {
 
     @Test
     void taskEndsUnknownWhenAllAttemptsAreLost() {
-      machine.nodeDraining(A);
-      machine.nodeGone(A);
+      machine.attemptMissing(1, A);
 
       assertThat(machine.nodeGone(B)).isEqualTo(unknown("attempt 2 was lost with node b"));
     }
