@@ -27,6 +27,13 @@ final class AdaptiveBatchSizeTest {
   }
 
   @Test
+  void tinyInputsAreBatchedOnAnyNumberOfProcessors() {
+    grow(20);
+
+    assertThat(size.limit(TINY_NANOS, 4_096, 1_024)).isEqualTo(64);
+  }
+
+  @Test
   void batchFillsAboutAMillisecondOfRunTime() {
     grow(20);
 
@@ -82,7 +89,9 @@ final class AdaptiveBatchSizeTest {
       assertThat(limit).as("seed %d", seed).isBetween(1, 1_024);
       if (limit > 1) {
         assertThat(limit * nanos).as("seed %d", seed).isLessThanOrEqualTo(1_000_000);
-        assertThat(2L * limit * processors).as("seed %d", seed).isLessThanOrEqualTo(capacity);
+        assertThat(2L * limit * Math.min(processors, 32))
+            .as("seed %d", seed)
+            .isLessThanOrEqualTo(capacity);
       }
     }
   }

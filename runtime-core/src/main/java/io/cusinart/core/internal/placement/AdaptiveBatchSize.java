@@ -17,6 +17,9 @@ public final class AdaptiveBatchSize {
   private static final long SLOW_READ_NANOS = 100_000;
   private static final int BATCHES_PER_PROCESSOR = 2;
 
+  /** One submitter cannot keep more processors busy with batches of a millisecond. */
+  private static final int MAX_PROCESSORS = 32;
+
   private int currentLimit = 1;
 
   /** Creates the size of a job that has sent nothing yet. */
@@ -33,7 +36,7 @@ public final class AdaptiveBatchSize {
     if (elementNanos <= 0) {
       return 1;
     }
-    long share = capacity / ((long) BATCHES_PER_PROCESSOR * processors);
+    long share = capacity / ((long) BATCHES_PER_PROCESSOR * Math.min(processors, MAX_PROCESSORS));
     long fitting = Math.min(TARGET_RUN_NANOS / elementNanos, share);
     return Math.clamp(fitting, 1, currentLimit);
   }
