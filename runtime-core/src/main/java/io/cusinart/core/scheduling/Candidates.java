@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * The nodes from which a strategy chooses. Immutable.
@@ -30,6 +31,9 @@ record Candidates(
    * must not grow with the cluster.
    */
   static final int LARGEST_SAMPLE = 16;
+
+  /** The number of workers up to which a placement may visit all of them. */
+  static final int VISITED_UP_TO = 32;
 
   Candidates(List<NodeView> nodes, boolean retried) {
     this(nodes, retried, List.of(), List.of());
@@ -111,6 +115,25 @@ record Candidates(
               default -> false;
             })
         .toList();
+  }
+
+  /**
+   * Returns whether so many workers may run the task that a placement should not visit them all.
+   */
+  static boolean areMany(ClusterView view, TaskRequest request) {
+    return view.upCount() > VISITED_UP_TO && anyNodeMayRun(view, request);
+  }
+
+  /**
+   * Returns the workers from which a figure of the whole cluster is estimated: a systematic sample
+   * if there {@linkplain #areMany are many}, otherwise all that are up.
+   */
+  static List<NodeView> representatives(ClusterView view, TaskRequest request) {
+    return areMany(view, request)
+        ? IntStream.range(0, VISITED_UP_TO)
+            .mapToObj(i -> view.up(i * view.upCount() / VISITED_UP_TO))
+            .toList()
+        : view.allUp();
   }
 
   /** Returns whether every worker that is up may run the task. */

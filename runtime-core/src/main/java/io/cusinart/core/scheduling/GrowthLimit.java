@@ -65,7 +65,7 @@ final class GrowthLimit implements Predicate<NodeView> {
   private double medianGrowth() {
     if (medianGrowth == 0) {
       double[] growth =
-          view.allUp().stream()
+          Candidates.representatives(view, demand.request()).stream()
               .filter(this::isComparable)
               .mapToDouble(
                   node -> (double) windows.threads(node, demand.lane()) / node.processors())

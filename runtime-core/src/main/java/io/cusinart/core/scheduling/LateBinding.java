@@ -4,6 +4,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.core.internal.placement.AvoidedNode;
 import io.cusinart.core.internal.placement.ComputationHealth;
 import io.cusinart.core.internal.placement.FailureStreaks;
+import io.cusinart.core.internal.placement.JobWindow;
 import io.cusinart.core.internal.placement.Standing;
 import io.cusinart.core.scheduling.WorkerWindows.Lane;
 import java.util.List;
@@ -155,9 +156,9 @@ public final class LateBinding {
     this.failures = failures;
   }
 
-  /** Returns how many tasks or batches a map has in flight, held ones included. */
+  /** Returns how many tasks or batches a map has in flight in cpu pools, held ones included. */
   public static int lookAhead(int processors) {
-    return Math.max(MIN_LOOK_AHEAD, 4 * processors);
+    return JobWindow.of(processors, processors).batches();
   }
 
   /**
@@ -197,12 +198,20 @@ public final class LateBinding {
     return decision.isPresent() || !sample
         ? decision
         : placeOrProbe(
-            new Draw(Candidates.draw(view, request, true, random), false),
-            scheduler,
-            view,
-            demand,
-            fatal,
-            random);
+            new Draw(drawAll(view, demand, random), false), scheduler, view, demand, fatal, random);
+  }
+
+  /**
+   * Returns all eligible workers. Of many, it leaves out the full ones, unless the others must be
+   * compared with them because the computation has failures.
+   */
+  private Candidates drawAll(ClusterView view, Demand demand, RandomGenerator random) {
+    TaskRequest request = demand.request();
+    return Candidates.areMany(view, request)
+            && !demand.lane().isolated()
+            && failures.of(request.computation()) == null
+        ? new Candidates(windows.withCapacity(view, demand.lane()), false)
+        : Candidates.draw(view, request, true, random);
   }
 
   /** Returns all workers that are eligible for a resolved task. */
@@ -350,8 +359,9 @@ public final class LateBinding {
     double threads = 0;
     double tasksPerNano = 0;
     double tasksAhead = 0;
-    for (int i = 0; i < view.upCount(); i++) {
-      NodeView node = view.up(i);
+    List<NodeView> compared = Candidates.representatives(view, demand.request());
+    for (int i = 0; i < compared.size(); i++) {
+      NodeView node = compared.get(i);
       long incarnation = node.info().incarnation();
       double runNanos = (double) Math.max(1, expected.nanosOn(incarnation));
       double totalNanos = runNanos + (double) windows.link(incarnation).measuredNanos(bytes);
@@ -367,7 +377,7 @@ public final class LateBinding {
         tasksAhead += windows.pool(incarnation, demand.lane().blocking()).queued();
       }
     }
-    return threads > 0
-        && (tasksAhead + demand.position().workBehind() + threads) / tasksPerNano < slowNanos;
+    double workBehind = demand.position().workBehind() * compared.size() / view.upCount();
+    return threads > 0 && (tasksAhead + workBehind + threads) / tasksPerNano < slowNanos;
   }
 }

@@ -1,8 +1,10 @@
 package io.cusinart.core.scheduling;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,6 +163,9 @@ public final class WorkerWindows {
         load.longTasks.merge(
             computation, newShare == THREAD ? 1 : -1, (a, b) -> a + b == 0 ? null : a + b);
       }
+      if (newShare < share) {
+        load.signalChange();
+      }
       share = newShare;
     }
   }
@@ -172,6 +177,16 @@ public final class WorkerWindows {
     final Map<String, Integer> longTasks = new ConcurrentHashMap<>();
 
     volatile String lastComputation = "";
+
+    /** Runs once, when a window that was full may have capacity again. */
+    final AtomicReference<@Nullable Runnable> onCapacity = new AtomicReference<>();
+
+    void signalChange() {
+      Runnable action = onCapacity.get() == null ? null : onCapacity.getAndSet(null);
+      if (action != null) {
+        action.run();
+      }
+    }
 
     /** Short tasks count for the latest computation, which saves an update of the map for each. */
     int threadsOf(String computation) {
@@ -197,6 +212,16 @@ public final class WorkerWindows {
       return loadByLane.computeIfAbsent(lane.key(), LaneLoad::new);
     }
 
+    void setPools(Pool newCpu, Pool newBlocking) {
+      boolean resized =
+          newCpu.threads() != cpu.threads() || newBlocking.threads() != blocking.threads();
+      cpu = newCpu;
+      blocking = newBlocking;
+      if (resized) {
+        loadByLane.values().forEach(LaneLoad::signalChange);
+      }
+    }
+
     void observeRoundTrip(long nanos) {
       long horizon = horizonNanos;
       long most = Math.min(2 * horizon, MAX_HORIZON_NANOS);
@@ -208,6 +233,7 @@ public final class WorkerWindows {
   }
 
   private final CopyOnWriteLongMap<Window> windows = new CopyOnWriteLongMap<>();
+  private final CopyOnWriteLongMap<OpenWindows> openByLane = new CopyOnWriteLongMap<>();
   private final int assumedBlockingThreads;
   private long linkPeriod;
 
@@ -227,6 +253,30 @@ public final class WorkerWindows {
       return used < THREAD && hasCapacity(node, lane.shared());
     }
     return used < THREAD || used < THREAD * threads(node, lane);
+  }
+
+  /** Returns the workers that have capacity in a lane that is not isolated. */
+  List<NodeView> withCapacity(ClusterView view, Lane lane) {
+    return openByLane.computeIfAbsent(lane.key(), () -> new OpenWindows(this, lane)).find(view);
+  }
+
+  /**
+   * Has an action run once, when a full window may have capacity again. It replaces the previous
+   * action. Returns whether the window is still full.
+   */
+  boolean awaitCapacity(NodeView node, Lane lane, Runnable action) {
+    of(node.info().incarnation()).load(lane).onCapacity.set(action);
+    return !hasCapacity(node, lane);
+  }
+
+  /** Returns the number of tasks that the cpu pools or the blocking pools can run at once. */
+  public int slots(ClusterView view, boolean blocking) {
+    var lane = new Lane(blocking, 0, false);
+    long slots = 0;
+    for (int i = 0; i < view.upCount(); i++) {
+      slots += threads(view.up(i), lane);
+    }
+    return Math.clamp(slots, 0, Integer.MAX_VALUE);
   }
 
   /** Returns whether the worker has no task of this depth, in either pool. */
@@ -360,17 +410,13 @@ public final class WorkerWindows {
 
   /** Records the state of a worker's pools. */
   public void report(long incarnation, Pool cpu, Pool blocking) {
-    Window window = of(incarnation);
-    window.cpu = cpu;
-    window.blocking = blocking;
+    of(incarnation).setPools(cpu, blocking);
   }
 
   /** Discards reports that will no longer be updated, except for the size of blocking pools. */
   public void expireReports() {
     for (Window window : windows.values()) {
-      int threads = window.blocking.threads();
-      window.cpu = Pool.UNKNOWN;
-      window.blocking = new Pool(threads, 0, 0);
+      window.setPools(Pool.UNKNOWN, new Pool(window.blocking.threads(), 0, 0));
     }
   }
 

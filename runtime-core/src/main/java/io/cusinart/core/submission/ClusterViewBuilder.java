@@ -9,8 +9,10 @@ import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.scheduling.Outstanding;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,10 @@ import java.util.function.BiConsumer;
 /**
  * Builds the cluster view that placement reads from the members and their latest load reports. Only
  * the submitter actor updates it; {@link #view()} is thread-safe.
+ *
+ * <p>Building a view takes time for each member. A large cluster therefore gets a new one only
+ * after an eighth of its size in load reports, and at each sweep, so that a report has a constant
+ * cost.
  */
 public final class ClusterViewBuilder {
 
@@ -41,16 +47,23 @@ public final class ClusterViewBuilder {
     }
   }
 
-  private record Reported(LoadReport report, long outstandingNanos) {}
+  /** A view, and its members by incarnation. */
+  private record Snapshot(ClusterView view, Map<Long, NodeInfo> members) {}
+
+  private static final int VIEWS_PER_ROUND = 8;
 
   private final NodeId self;
   private final Outstanding outstanding;
-  private final Map<Long, Reported> reports = new HashMap<>();
-  private final Map<Long, NodeInfo> known = new HashMap<>();
+
+  /** The members with their latest reports, in the order of the view. */
+  private final Map<Long, NodeView> loads = new LinkedHashMap<>();
+
   private final Map<Long, Long> roundTrips = new ConcurrentHashMap<>();
   private final Set<Long> ready = ConcurrentHashMap.newKeySet();
-  private volatile ClusterView view = ClusterView.EMPTY;
+  private volatile Snapshot snapshot = new Snapshot(ClusterView.EMPTY, Map.of());
   private volatile Set<Long> interrupted = Set.of();
+  private Optional<NodeId> selfAsWorker = Optional.empty();
+  private int unpublishedReports;
 
   /** Creates a builder with an empty view for the node of this name. */
   public ClusterViewBuilder(NodeId self, Outstanding outstanding) {
@@ -60,7 +73,7 @@ public final class ClusterViewBuilder {
 
   /** Returns the current view. */
   public ClusterView view() {
-    return view;
+    return snapshot.view();
   }
 
   /** Replaces the members and returns the changes since the last call. */
@@ -71,14 +84,26 @@ public final class ClusterViewBuilder {
       fresh.put(node.incarnation(), node);
       note(node, stateOf(node.incarnation()), changes);
     }
-    known.keySet().stream().filter(each -> !fresh.containsKey(each)).forEach(changes.gone()::add);
-    known.clear();
-    known.putAll(fresh);
-    reports.keySet().retainAll(fresh.keySet());
+    snapshot.members().keySet().stream()
+        .filter(each -> !fresh.containsKey(each))
+        .forEach(changes.gone()::add);
+    replaceMembers(fresh.values());
     roundTrips.keySet().retainAll(fresh.keySet());
     ready.retainAll(fresh.keySet());
-    rebuild();
+    rebuild(fresh);
     return changes;
+  }
+
+  private void replaceMembers(Collection<NodeInfo> members) {
+    List<NodeView> nodes =
+        members.stream()
+            .sorted(Comparator.comparing(NodeInfo::id).thenComparingLong(NodeInfo::incarnation))
+            .map(this::withLoad)
+            .toList();
+    loads.clear();
+    nodes.forEach(node -> loads.put(node.info().incarnation(), node));
+    boolean worker = members.stream().anyMatch(node -> node.worker() && node.id().equals(self));
+    selfAsWorker = worker ? Optional.of(self) : Optional.empty();
   }
 
   private static void note(NodeInfo node, NodeState before, Changes changes) {
@@ -109,11 +134,23 @@ public final class ClusterViewBuilder {
     return interrupted;
   }
 
-  /** Records a load report. */
+  /** Records a load report, unless its node is no member. */
   public void updateLoad(LoadReport report) {
-    long out = outstanding.nanosOn(report.incarnation());
-    reports.put(report.incarnation(), new Reported(report, out));
-    rebuild();
+    NodeInfo node = snapshot.members().get(report.incarnation());
+    if (node != null) {
+      long out = outstanding.nanosOn(report.incarnation());
+      loads.put(report.incarnation(), new NodeView(node, Optional.of(report), out));
+      if (++unpublishedReports >= loads.size() / VIEWS_PER_ROUND) {
+        rebuild(snapshot.members());
+      }
+    }
+  }
+
+  /** Includes all load reports so far in the view. */
+  void publishLoads() {
+    if (unpublishedReports > 0) {
+      rebuild(snapshot.members());
+    }
   }
 
   /** Records the round trip of a worker's latest health check. Thread-safe. */
@@ -138,7 +175,7 @@ public final class ClusterViewBuilder {
 
   /** Returns whether the node was a member at the last update. */
   public boolean isKnown(long incarnation) {
-    return known.containsKey(incarnation);
+    return snapshot.members().containsKey(incarnation);
   }
 
   /**
@@ -146,7 +183,8 @@ public final class ClusterViewBuilder {
    * as idle.
    */
   public void updateCapacity(Fact.OfNode node) {
-    if (known.containsKey(node.incarnation()) && !reports.containsKey(node.incarnation())) {
+    NodeView member = loads.get(node.incarnation());
+    if (member != null && member.load().isEmpty()) {
       updateLoad(
           new LoadReport(
               node.incarnation(),
@@ -166,43 +204,25 @@ public final class ClusterViewBuilder {
 
   /** Returns the name of a node, or a placeholder if the incarnation is unknown. Thread-safe. */
   public NodeId nameOf(long incarnation) {
-    for (NodeView node : view.nodes()) {
-      if (node.info().incarnation() == incarnation) {
-        return node.info().id();
-      }
-    }
-    return new NodeId("unknown-" + Long.toHexString(incarnation));
+    NodeInfo node = snapshot.members().get(incarnation);
+    return node == null ? new NodeId("unknown-" + Long.toHexString(incarnation)) : node.id();
   }
 
   /** Returns the state of a node in the current view; an unknown node is down. Thread-safe. */
   NodeState stateOf(long incarnation) {
-    for (NodeView node : view.nodes()) {
-      if (node.info().incarnation() == incarnation) {
-        return node.info().state();
-      }
-    }
-    return NodeState.DOWN;
+    NodeInfo node = snapshot.members().get(incarnation);
+    return node == null ? NodeState.DOWN : node.state();
   }
 
-  private void rebuild() {
-    List<NodeView> nodes =
-        known.values().stream()
-            .sorted(Comparator.comparing(NodeInfo::id).thenComparingLong(NodeInfo::incarnation))
-            .map(this::withLoad)
-            .toList();
-    Optional<NodeId> worker =
-        nodes.stream()
-            .map(NodeView::info)
-            .filter(node -> node.worker() && node.id().equals(self))
-            .map(NodeInfo::id)
-            .findFirst();
-    view = new ClusterView(nodes, worker);
+  private void rebuild(Map<Long, NodeInfo> members) {
+    unpublishedReports = 0;
+    snapshot = new Snapshot(new ClusterView(List.copyOf(loads.values()), selfAsWorker), members);
   }
 
   private NodeView withLoad(NodeInfo node) {
-    Reported reported = reports.get(node.incarnation());
-    return reported == null
-        ? new NodeView(node, Optional.empty(), 0)
-        : new NodeView(node, Optional.of(reported.report()), reported.outstandingNanos());
+    NodeView before = loads.get(node.incarnation());
+    return before == null
+        ? NodeView.withoutReport(node)
+        : new NodeView(node, before.load(), before.outstandingAtReportNanos());
   }
 }
