@@ -86,10 +86,10 @@ public interface ExecutionEngine extends AutoCloseable {
    * sequence numbers of their task ids ascend in the order of the inputs.
    *
    * <p><b>Backpressure.</b> At most as many tasks are in flight as the subscriber has requested,
-   * and never more than 16,384. Inputs are not read further ahead than that. The stream pauses
-   * while the engine has used three quarters of its in-flight limit, in tasks or bytes. If the
-   * queues of all nodes are full, a task of the stream waits for a free place until its deadline,
-   * where a single task would be rejected.
+   * and at most 16,384, or twice as many as the workers can run at once if that is more. Inputs are
+   * not read further ahead than that. The stream pauses while the engine has used three quarters of
+   * its in-flight limit, in tasks or bytes. If the queues of all nodes are full, a task of the
+   * stream waits for a free place until its deadline, where a single task would be rejected.
    *
    * <p><b>Duration.</b> A job may run for any time. Inputs wait in this engine until a worker has
    * capacity, and that time does not count towards their timeout. If this node is removed from the
@@ -98,11 +98,12 @@ public interface ExecutionEngine extends AutoCloseable {
    *
    * <p><b>Batches.</b> Short tasks are sent in batches that take about one millisecond to run,
    * judged by measured run times: up to 1,024 inputs in a message, fewer if demand is small, so
-   * that every worker gets some. At most 1,024 messages are in flight at a time. Each input still
-   * has its own task id, receipt and outcome, and a failure does not affect the others. The tasks
-   * of a batch share their attempts, deadline and cancellation; a task that was cancelled before
-   * its turn is reported as started if another one of its batch was. With {@link
-   * Options#withRetryOfFailures}, they share only their first attempt.
+   * that every worker gets some. At most 1,024 messages are in flight at a time, or more on a
+   * cluster that needs them to keep its threads busy. Each input still has its own task id, receipt
+   * and outcome, and a failure does not affect the others. The tasks of a batch share their
+   * attempts, deadline and cancellation; a task that was cancelled before its turn is reported as
+   * started if another one of its batch was. With {@link Options#withRetryOfFailures}, they share
+   * only their first attempt.
    *
    * <p><b>Reading.</b> Inputs are read by the publishing thread and sent without delay. Outcomes
    * are published between the reads of a slow source. While a call of the iterator blocks, they

@@ -7,9 +7,9 @@ import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.internal.placement.AdaptiveBatchSize;
+import io.cusinart.core.internal.placement.JobWindow;
 import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.core.membership.MemberRoles;
-import io.cusinart.core.scheduling.LateBinding;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.BatchEncoder;
 import io.cusinart.core.serialization.Payload;
@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gathers the inputs of one subscription to a {@code map} into batches and submits them. A batch of
@@ -80,6 +81,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
   private long capacity;
 
   private long nextIndex;
+  private @Nullable Runnable waiter;
 
   MapBatcher(Work<I, ?> work, JobSubmitter job, Sender<I, O> sender) {
     this.work = work;
@@ -167,8 +169,9 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
   }
 
   @Override
-  public int lookAhead() {
-    return LateBinding.lookAhead(job.engine().pendingTasks.processors());
+  public JobWindow window(Runnable wake) {
+    waiter = wake;
+    return job.engine().pendingTasks.jobWindows().window(lastCost.blocking(), wake);
   }
 
   @Override
@@ -226,5 +229,8 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
   @Override
   public void close() {
     writer.close();
+    if (waiter != null) {
+      job.engine().pendingTasks.jobWindows().removeWaiter(waiter);
+    }
   }
 }

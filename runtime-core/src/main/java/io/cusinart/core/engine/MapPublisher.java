@@ -1,8 +1,8 @@
 package io.cusinart.core.engine;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.placement.JobWindow;
 import io.cusinart.core.jobs.JobReporter;
-import io.cusinart.core.scheduling.LateBinding;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -30,12 +30,6 @@ import java.util.function.Supplier;
  * @param <O> the outcome of an input
  */
 final class MapPublisher<I, O> implements Flow.Publisher<O> {
-
-  /** Maximum number of elements in flight. */
-  static final int MAX_IN_FLIGHT = 16_384;
-
-  /** Maximum number of batches in flight, including held ones, unless the cluster is large. */
-  static final int MAX_BATCHES_IN_FLIGHT = LateBinding.MIN_LOOK_AHEAD;
 
   /**
    * Gathers inputs into batches and submits them. Used by one thread at a time.
@@ -73,9 +67,12 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
     /** Sends a batch. The consumer receives the outcomes of its elements, each exactly once. */
     SentBatch send(Consumer<List<O>> sink);
 
-    /** Returns the maximum number of batches in flight on the current cluster. */
-    default int lookAhead() {
-      return MAX_BATCHES_IN_FLIGHT;
+    /**
+     * Returns the job's window on the current cluster. {@code wake} is run once, on another thread,
+     * when that may have changed.
+     */
+    default JobWindow window(Runnable wake) {
+      return JobWindow.SMALLEST;
     }
 
     /** Called when no further input is read for now. */
@@ -96,7 +93,11 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
    */
   record SentBatch(int count, Runnable cancel) {}
 
-  /** A subscriber whose caller takes the outcomes on a thread that may also read the inputs. */
+  /**
+   * A subscriber whose caller takes the outcomes on a thread that may also read the inputs. While
+   * it has any demand, it also takes the {@linkplain JobWindow#extraStreamInputs extra inputs} of a
+   * large cluster. Its demand thus limits the unread outcomes, and not the tasks that run.
+   */
   interface BufferingSubscriber<O> extends Flow.Subscriber<O> {
 
     /** Runs a drain once, when the buffer is empty or the subscription is cancelled. */
@@ -156,6 +157,8 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
     /** Number of inputs that were read and have no outcome yet. */
     private long inFlight;
 
+    private JobWindow window = JobWindow.SMALLEST;
+    private int extraDemand;
     private boolean exhausted;
     private boolean finished;
 
@@ -281,7 +284,15 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
         return false;
       }
       exhausted = !remaining.hasNext();
-      return !exhausted && hasRoom() && (!batcher.isEmpty() || mayStartBatch());
+      return !exhausted
+          && (hasRoom() || hasRoomInLatestWindow())
+          && (!batcher.isEmpty() || mayStartBatch());
+    }
+
+    private boolean hasRoomInLatestWindow() {
+      window = batcher.window(wake);
+      extraDemand = subscriber instanceof BufferingSubscriber<?> ? window.extraStreamInputs() : 0;
+      return hasRoom();
     }
 
     /**
@@ -301,13 +312,12 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
     private boolean hasRoom() {
       long capacity = capacity();
       long room = batcher.isEmpty() ? Math.clamp(capacity / 2, 1, batcher.targetSize()) : 1;
-      int batches = batchesInFlight.size();
-      return capacity - inFlight >= room
-          && (batches < MAX_BATCHES_IN_FLIGHT || batches < batcher.lookAhead());
+      return capacity - inFlight >= room && batchesInFlight.size() < window.batches();
     }
 
     private long capacity() {
-      return Math.min(MAX_IN_FLIGHT, subscription.demand());
+      long demand = subscription.demand();
+      return demand <= 0 ? 0 : Math.min(window.inputs(), demand + extraDemand);
     }
 
     /**

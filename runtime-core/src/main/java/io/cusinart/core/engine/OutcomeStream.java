@@ -3,6 +3,7 @@ package io.cusinart.core.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.Stages;
+import io.cusinart.core.internal.placement.JobWindow;
 import java.util.Queue;
 import java.util.Spliterator;
 import java.util.concurrent.CancellationException;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param <T> an outcome
  */
 final class OutcomeStream<T> implements MapPublisher.BufferingSubscriber<T>, Spliterator<T> {
-  /** Maximum number of inputs that were taken from their source and whose outcome is unread. */
-  static final int WINDOW = 4_096;
+  /** The number of unread outcomes at which no further input is taken from the source. */
+  static final int WINDOW = JobWindow.SMALLEST.streamInputs();
 
   private static final int REQUEST_STEP = WINDOW / 8;
 

@@ -5,13 +5,15 @@ import com.typesafe.config.Config;
 /**
  * Limits for the unfinished tasks of an engine. Immutable.
  *
- * @param maxInFlight the number of tasks; each input of a map counts
+ * @param maxInFlight the number of tasks; each input of a map counts. 0 for a limit that starts at
+ *     12,000 and grows with the cluster
  * @param maxInFlightBytes the total encoded size of the tasks; 0 for a quarter of the maximum heap
  *     size, but at most 256 MiB
  * @param hedgeBudget the number of hedged attempts per submitted task, 0 to 1
  */
 public record SubmissionSettings(int maxInFlight, long maxInFlightBytes, double hedgeBudget) {
 
+  private static final int MIN_DEFAULT_TASKS = 12_000;
   private static final long MAX_DEFAULT_BYTES = 256L << 20;
 
   /**
@@ -20,7 +22,7 @@ public record SubmissionSettings(int maxInFlight, long maxInFlightBytes, double 
    * @throws IllegalArgumentException if a value is out of range
    */
   public SubmissionSettings {
-    SettingValidation.between("cusinart.execution.max-in-flight", maxInFlight, 1, 10_000_000);
+    SettingValidation.between("cusinart.execution.max-in-flight", maxInFlight, 0, 10_000_000);
     SettingValidation.between(
         "cusinart.execution.max-in-flight-bytes", maxInFlightBytes, 0, 1L << 40);
     if (!(hedgeBudget >= 0 && hedgeBudget <= 1)) {
@@ -34,6 +36,17 @@ public record SubmissionSettings(int maxInFlight, long maxInFlightBytes, double 
         config.getInt("max-in-flight"),
         config.getBytes("max-in-flight-bytes"),
         config.getDouble("hedge-budget"));
+  }
+
+  /** Returns the limit for unfinished tasks; if it follows the cluster, that of a small one. */
+  @Override
+  public int maxInFlight() {
+    return followsCluster() ? MIN_DEFAULT_TASKS : maxInFlight;
+  }
+
+  /** Returns whether the limit for unfinished tasks grows with the cluster. */
+  public boolean followsCluster() {
+    return maxInFlight == 0;
   }
 
   /** Returns the actual limit for the total encoded size of unfinished tasks. */

@@ -68,6 +68,11 @@ final class DispatchQueue {
     drainLock.setDrainer(newDrainer);
   }
 
+  /** Returns whether no task is held. */
+  boolean isEmpty() {
+    return empty;
+  }
+
   /** Requests a drain if tasks are held, because a worker may have capacity. */
   void requestDrain() {
     if (!empty) {

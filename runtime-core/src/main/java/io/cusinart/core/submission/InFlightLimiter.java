@@ -18,6 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>A single task that exceeds a limit is rejected. A {@code map} waits instead as soon as three
  * quarters of a limit are used; the last quarter is left for single tasks, which cannot wait. A
  * {@code map} may exceed the three quarters by the batch that it has already read.
+ *
+ * <p>Unless the number of tasks is configured, it grows with the slots of the cluster, as far as
+ * the heap allows.
  */
 final class InFlightLimiter {
 
@@ -34,7 +37,15 @@ final class InFlightLimiter {
    */
   private static final double SMOOTHING_FACTOR = 0.2;
 
-  private final int maxTasks;
+  /** A {@code map} may use three quarters of these, which covers its window of two per slot. */
+  private static final int TASKS_PER_SLOT = 3;
+
+  /** A pending task needs about an eighth of this, in addition to its encoded bytes. */
+  private static final long HEAP_BYTES_PER_TASK = 16 * 1_024;
+
+  private final SubmissionSettings settings;
+  private final long heapBytes;
+  private volatile int maxTasks;
   private final long maxBytes;
   private final Executor executor;
   private final AtomicInteger tasks = new AtomicInteger();
@@ -56,11 +67,22 @@ final class InFlightLimiter {
    * Creates a limiter with nothing in flight. Calls of {@code map} that wait for capacity are
    * resumed on {@code executor}.
    */
-  InFlightLimiter(SubmissionSettings settings, Executor executor, long nowNanos) {
+  InFlightLimiter(SubmissionSettings settings, long heapBytes, Executor executor, long nowNanos) {
+    this.settings = settings;
+    this.heapBytes = heapBytes;
     this.maxTasks = settings.maxInFlight();
     this.maxBytes = settings.effectiveMaxInFlightBytes();
     this.executor = executor;
     this.measuredNanos = nowNanos;
+  }
+
+  /** Adapts the default limit to the slots of all pools. Must be called by one thread at a time. */
+  void followSlots(long slots) {
+    if (settings.followsCluster()) {
+      long wanted = Math.min(TASKS_PER_SLOT * slots, heapBytes / HEAP_BYTES_PER_TASK);
+      maxTasks = Math.clamp(wanted, settings.maxInFlight(), Integer.MAX_VALUE);
+      wakeIfBelowMapLimit();
+    }
   }
 
   /** Returns the number of tasks in flight, counting each element of a batch. */
@@ -151,13 +173,41 @@ final class InFlightLimiter {
   private void subtract(EncodedTask task) {
     tasks.addAndGet(-task.outcomes());
     bytes.addAndGet(-task.encodedBytes());
-    if (!waiters.isEmpty() && isBelowMapLimit()) {
-      for (Runnable each : List.copyOf(waiters)) {
-        if (waiters.remove(each)) {
-          executor.execute(each);
-        }
+    wakeIfBelowMapLimit();
+  }
+
+  private void wakeIfBelowMapLimit() {
+    if (hasWaiters() && isBelowMapLimit()) {
+      wakeAll(waiters, executor);
+    }
+  }
+
+  /** Removes the actions from a concurrent set, and runs each once. */
+  static void wakeAll(Set<Runnable> waiters, Executor executor) {
+    for (Runnable each : List.copyOf(waiters)) {
+      if (waiters.remove(each)) {
+        executor.execute(each);
       }
     }
+  }
+
+  /** Returns whether a job waits for capacity. */
+  boolean hasWaiters() {
+    return !waiters.isEmpty();
+  }
+
+  /** Describes the limit to which the tasks in flight are nearest, and how to raise it. */
+  String describeMapLimit() {
+    if ((double) bytes.get() / maxBytes > (double) tasks.get() / maxTasks) {
+      return "%s bytes (cusinart.execution.max-in-flight-bytes); raise the limit, or make the inputs smaller"
+          .formatted(maxBytes);
+    }
+    return "%s tasks (cusinart.execution.max-in-flight); %s"
+        .formatted(
+            maxTasks,
+            settings.followsCluster()
+                ? "raise the heap of this JVM, on which the default depends, or set the limit"
+                : "raise the limit unless that is intended");
   }
 
   /**
@@ -174,7 +224,8 @@ final class InFlightLimiter {
   }
 
   private boolean isBelowMapLimit() {
-    return tasks.get() < maxTasks - maxTasks / 4 && bytes.get() < maxBytes - maxBytes / 4;
+    int most = maxTasks;
+    return tasks.get() < most - most / 4 && bytes.get() < maxBytes - maxBytes / 4;
   }
 
   /** Measures the rates at which tasks are released. Must be called by one thread at a time. */

@@ -8,6 +8,7 @@ import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.internal.placement.AvoidedNode;
+import io.cusinart.core.internal.placement.JobWindow;
 import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.internal.placement.WorkerDeath;
 import io.cusinart.core.protocol.AttemptKey;
@@ -61,6 +62,7 @@ public final class PendingTasks {
   private final SubmitterEnvironment environment;
   private final StateSession session;
   final SubmitterParts parts;
+  private final SweepRound sweeps;
   private volatile @Nullable String leftReason;
 
   /** Creates an engine's set of tasks, without tasks and routes. */
@@ -88,6 +90,7 @@ public final class PendingTasks {
     this.environment = environment;
     this.session = session;
     this.parts = new SubmitterParts(dependencies, registry, session, environment);
+    this.sweeps = new SweepRound(parts, this::submit, this::dispatchHeld);
   }
 
   /** Returns the writes to replicated state that tasks and their submitters must see. */
@@ -158,6 +161,11 @@ public final class PendingTasks {
    */
   public boolean hasCapacity(Runnable wake) {
     return parts.inFlight.hasCapacity(wake);
+  }
+
+  /** Returns the limits up to which jobs read their inputs ahead. */
+  public JobWindow.Source jobWindows() {
+    return parts.slots;
   }
 
   /** Returns the schedule on which {@link #sweep} must be called. */
@@ -466,6 +474,7 @@ public final class PendingTasks {
 
   /** Places waiting tasks again after a change of the cluster. */
   public void clusterChanged() {
+    parts.slots.update();
     applyToAll(TaskStateMachine::retryPlacement);
     parts.queue.requestDrain();
   }
@@ -477,16 +486,7 @@ public final class PendingTasks {
 
   /** Handles deadlines, retries and hedges that are due, and asks for attempts that may be lost. */
   public void sweep(long nowNanos) {
-    parts.pauses.tick(environment.currentTimeMillis());
-    parts.failures.sweep(parts.entries.values(), nowNanos);
-    parts.results.retries.sweep(parts.entries.values(), nowNanos).forEach(this::submit);
-    parts.crashes.sweep(nowNanos).forEach(this::submit);
-    parts.sweeper.sweep(nowNanos);
-    dispatchHeld();
-    parts.rebalancer.sweep(parts.entries.values(), nowNanos);
-    parts.heapWarnings.expire(nowNanos);
-    parts.inFlight.updateRates(nowNanos);
-    parts.completions.addThreadsIfStalled(nowNanos);
+    sweeps.run(nowNanos);
   }
 
   /** Asks a node immediately for the status of the attempts sent to it before this time. */

@@ -20,6 +20,8 @@ final class SubmitterParts {
   final HeapWarnings heapWarnings;
   final HangReports hangs;
   final InFlightLimiter inFlight;
+  final ClusterSlots slots;
+  final IdleSlotsMonitor idleSlots;
   final HedgingPolicy hedges;
   final FailureMonitor failures;
   final TaskDriver driver;
@@ -42,10 +44,12 @@ final class SubmitterParts {
     this.completions =
         new CompletionExecutor(Runtime.getRuntime().availableProcessors(), session, environment);
     this.placer = new AttemptPlacer(dependencies, session, environment);
-    this.inFlight = new InFlightLimiter(limits, completions, now);
+    this.inFlight = new InFlightLimiter(limits, environment.maxHeapBytes(), completions, now);
+    this.slots = new ClusterSlots(dependencies.views(), placer.windows, inFlight, completions);
     this.hedges = new HedgingPolicy(dependencies.costs(), waits, limits.hedgeBudget(), now);
     this.queue = new DispatchQueue(dependencies.costs(), placer);
     var warnings = new TaskWarnings(dependencies.views(), environment);
+    this.idleSlots = new IdleSlotsMonitor(entries.values(), inFlight, queue, slots, warnings);
     this.hangs = new HangReports(entries, placer, warnings);
     this.failures =
         new FailureMonitor(

@@ -121,6 +121,18 @@ final class TaskWarnings {
     }
   }
 
+  /** Warns that a job cannot fill the cluster, because it has met this limit of its engine. */
+  void slotsStayFree(EncodedTask task, int tasks, int slots, String limit) {
+    if (isFirst("limit " + task.name())) {
+      log.warn(
+          "A job of [{}] uses only {} of {} slots, because jobs wait when their engine has three quarters of its limit of {}",
+          nameOf(task),
+          tasks,
+          slots,
+          limit);
+    }
+  }
+
   /** Warns if a task declares more time than its timeout allows. */
   void checkTimeout(EncodedTask task) {
     if (task.cost().cpuTime().compareTo(task.options().timeout()) > 0

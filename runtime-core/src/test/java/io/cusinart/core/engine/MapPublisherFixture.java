@@ -6,6 +6,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.placement.JobWindow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,8 @@ abstract class MapPublisherFixture {
     private final int size;
     private final BiFunction<Integer, Consumer<Outcome<Integer>>, Runnable> submit;
     private final List<Integer> gathered = new ArrayList<>();
+    private JobWindow window = JobWindow.SMALLEST;
+    private Runnable waiter = () -> {};
 
     FixedSizeBatcher(int size, BiFunction<Integer, Consumer<Outcome<Integer>>, Runnable> submit) {
       this.size = size;
@@ -87,6 +90,18 @@ abstract class MapPublisherFixture {
     @Override
     public boolean isEmpty() {
       return gathered.isEmpty();
+    }
+
+    /** Changes the window, as a change of the cluster does. */
+    void resize(JobWindow newWindow) {
+      window = newWindow;
+      waiter.run();
+    }
+
+    @Override
+    public JobWindow window(Runnable wake) {
+      waiter = wake;
+      return window;
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.Outcome;
+import io.cusinart.core.internal.placement.JobWindow;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 final class MapPublisherTest extends MapPublisherFixture {
 
-  private static final int MAX_IN_FLIGHT = MapPublisher.MAX_IN_FLIGHT;
+  private static final int MAX_IN_FLIGHT = JobWindow.SMALLEST.inputs();
 
   @Test
   void noInputIsSubmittedWithoutDemand() {
@@ -67,7 +68,7 @@ final class MapPublisherTest extends MapPublisherFixture {
   /** Turns red when added demand overflows: it would become negative, and the stream would stop. */
   @Test
   void addedDemandDoesNotOverflow() {
-    int inputs = 2 * MapPublisher.MAX_BATCHES_IN_FLIGHT;
+    int inputs = 2 * JobWindow.SMALLEST.batches();
     Recorder recorder = subscribe(inputs);
     recorder.demanded = inputs;
     recorder.subscription().request(Long.MAX_VALUE);
@@ -85,9 +86,9 @@ final class MapPublisherTest extends MapPublisherFixture {
     recorder.demanded = 5_000;
     recorder.subscription().request(Long.MAX_VALUE);
 
-    assertThat(work.inFlight).hasSize(MapPublisher.MAX_BATCHES_IN_FLIGHT);
+    assertThat(work.inFlight).hasSize(JobWindow.SMALLEST.batches());
     work.end(0);
-    assertThat(work.inFlight).hasSize(MapPublisher.MAX_BATCHES_IN_FLIGHT);
+    assertThat(work.inFlight).hasSize(JobWindow.SMALLEST.batches());
   }
 
   /**

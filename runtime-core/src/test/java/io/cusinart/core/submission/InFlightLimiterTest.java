@@ -10,14 +10,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class InFlightLimiterTest {
 
   private static final long SECOND = 1_000_000_000;
+  private static final long HEAP = 1L << 30;
 
   private final List<String> woken = new ArrayList<>();
   private final InFlightLimiter inFlight =
-      new InFlightLimiter(new SubmissionSettings(100, 1_000, 0), Runnable::run, 0);
+      new InFlightLimiter(new SubmissionSettings(100, 1_000, 0), HEAP, Runnable::run, 0);
 
   private static EncodedTask task(int bytes, int elements) {
     return new EncodedTask(
@@ -27,6 +30,36 @@ final class InFlightLimiterTest {
         ComputationCost.UNKNOWN,
         Options.DEFAULT,
         elements);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 100, 12000, heap",
+    "0, 10000, 30000, heap",
+    "0, 1000000, 65536, heap",
+    "12000, 10000, 12000, intended"
+  })
+  void defaultLimitFollowsTheSlotsAsFarAsTheHeapAllows(
+      int setting, int slots, int limit, String advice) {
+    var limiter =
+        new InFlightLimiter(new SubmissionSettings(setting, 0, 0), HEAP, Runnable::run, 0);
+    limiter.followSlots(slots);
+    limiter.acquire(task(0, limit - 1));
+
+    assertThat(limiter.tryAcquire(task(0, 0))).isEmpty();
+    assertThat(limiter.tryAcquire(task(0, 0))).isPresent();
+    assertThat(limiter.describeMapLimit()).startsWith(limit + " tasks").contains(advice);
+  }
+
+  @Test
+  void waitingMapIsWokenWhenTheClusterGrows() {
+    var limiter = new InFlightLimiter(new SubmissionSettings(0, 0, 0), HEAP, Runnable::run, 0);
+    limiter.acquire(task(0, 9_000));
+    assertThat(limiter.hasCapacity(() -> woken.add("map"))).isFalse();
+
+    limiter.followSlots(5_000);
+
+    assertThat(woken).containsExactly("map");
   }
 
   // Fails if bytes are not counted.

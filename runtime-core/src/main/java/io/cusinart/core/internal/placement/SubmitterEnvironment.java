@@ -20,6 +20,11 @@ public interface SubmitterEnvironment {
   /** Starts a thread that completes tasks. */
   void startThread(Runnable action);
 
+  /** Returns the size of the heap in which the pending tasks are kept. */
+  default long maxHeapBytes() {
+    return Runtime.getRuntime().maxMemory();
+  }
+
   /** Returns false if the workers are not real, so that warnings about them would mislead. */
   default boolean logsWarnings() {
     return true;

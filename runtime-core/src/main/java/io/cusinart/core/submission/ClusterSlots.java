@@ -1,0 +1,79 @@
+package io.cusinart.core.submission;
+
+import io.cusinart.core.internal.placement.JobWindow;
+import io.cusinart.core.scheduling.ClusterView;
+import io.cusinart.core.scheduling.WorkerWindows;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/**
+ * The number of tasks that the workers can run at once, and the limits of the submitter that follow
+ * from it. Thread-safe; only the submitter actor updates it.
+ */
+final class ClusterSlots implements JobWindow.Source {
+
+  private record Count(int processors, int cpu, int blocking) {
+    int slots(boolean ofBlockingPool) {
+      return ofBlockingPool ? blocking : cpu;
+    }
+
+    JobWindow window(boolean ofBlockingPool) {
+      return JobWindow.of(processors, slots(ofBlockingPool));
+    }
+  }
+
+  private final ClusterViewBuilder views;
+  private final WorkerWindows windows;
+  private final InFlightLimiter inFlight;
+  private final Executor executor;
+  private final Set<Runnable> waiters = ConcurrentHashMap.newKeySet();
+  private volatile Count count = new Count(1, 0, 0);
+
+  /** Creates the slots of an empty cluster. Waiting jobs are resumed on {@code executor}. */
+  ClusterSlots(
+      ClusterViewBuilder views,
+      WorkerWindows windows,
+      InFlightLimiter inFlight,
+      Executor executor) {
+    this.views = views;
+    this.windows = windows;
+    this.inFlight = inFlight;
+    this.executor = executor;
+  }
+
+  /**
+   * Counts the slots with the latest load reports, and resumes the jobs whose windows have changed.
+   */
+  void update() {
+    views.publishLoads();
+    ClusterView view = views.view();
+    Count before = count;
+    var now = new Count(view.processors(), windows.slots(view, false), windows.slots(view, true));
+    if (now.equals(before)) {
+      return;
+    }
+    count = now;
+    inFlight.followSlots((long) now.cpu() + now.blocking());
+    if (!now.window(false).equals(before.window(false))
+        || !now.window(true).equals(before.window(true))) {
+      InFlightLimiter.wakeAll(waiters, executor);
+    }
+  }
+
+  /** Returns the slots of all cpu pools, or of all blocking pools. */
+  int of(boolean blocking) {
+    return count.slots(blocking);
+  }
+
+  @Override
+  public JobWindow window(boolean blocking, Runnable wake) {
+    waiters.add(wake);
+    return count.window(blocking);
+  }
+
+  @Override
+  public void removeWaiter(Runnable wake) {
+    waiters.remove(wake);
+  }
+}
