@@ -2,12 +2,14 @@ package io.cusinart.benchmarks.counts;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
+import io.cusinart.api.Outcome;
 import io.cusinart.api.TaskContext;
 import io.cusinart.benchmarks.harness.CountsDriver;
 import io.cusinart.benchmarks.harness.CountsDriver.Workload;
 import io.cusinart.benchmarks.harness.MemberAddress;
 import io.cusinart.benchmarks.harness.PeerMain;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.settings.ExecutionSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.dataflow.Dataset;
 import io.cusinart.sharding.HashSpace;
@@ -21,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -35,6 +38,8 @@ public final class CusinartCounts {
    */
   private static final int INPUTS = 63;
 
+  private static final int MANY_THREADS = 1_024;
+
   private static final int INITIAL_ELEMENTS = 20_000;
   private static final int ADDS = 100;
   private static final int INCREMENTS = 200;
@@ -45,10 +50,13 @@ public final class CusinartCounts {
   private static final int PARTITIONS = 3;
 
   private final ExecutionEngine engine;
+  private final ExecutionEngine wideEngine;
   private final EntityType<Integer, Long> rooms;
 
-  private CusinartCounts(ExecutionEngine engine, EntityType<Integer, Long> rooms) {
+  private CusinartCounts(
+      ExecutionEngine engine, ExecutionEngine wideEngine, EntityType<Integer, Long> rooms) {
     this.engine = engine;
+    this.wideEngine = wideEngine;
     this.rooms = rooms;
   }
 
@@ -64,7 +72,17 @@ public final class CusinartCounts {
     var rooms =
         Entities.open(worker.services(), shards)
             .inMemory("room", new Room(Map.copyOf(tableOf(MEMBERS)), 0));
-    new CusinartCounts(Cusinart.connect(address.addresses().getFirst()).engine(), rooms).count();
+    ExecutionEngine engine = Cusinart.connect(address.addresses().getFirst()).engine();
+    new CusinartCounts(engine, connectToManyThreads(), rooms).count();
+  }
+
+  /** Starts a second cluster, whose one worker has the threads of many machines. */
+  private static ExecutionEngine connectToManyThreads() {
+    NodeSettings settings = NodeSettings.defaults();
+    ExecutionSettings execution = settings.kernel().execution().withCpuThreads(MANY_THREADS);
+    Cusinart worker =
+        Cusinart.start(settings.withKernel(settings.kernel().withExecution(execution)));
+    return Cusinart.connect(worker.self().address()).engine();
   }
 
   private void count() throws Exception {
@@ -84,6 +102,7 @@ public final class CusinartCounts {
                 count -> {
                   var _ = engine.mapAll(noOp, Collections.nCopies(count, 0));
                 }),
+            new Workload("wide-map-input", INPUTS, this::mapOnManyThreads),
             new Workload(
                 "set-add",
                 ADDS,
@@ -92,6 +111,12 @@ public final class CusinartCounts {
             new Workload("increment", INCREMENTS, count -> run(new Increment(), count)),
             new Workload("entity-command", COMMANDS, this::sendCommands),
             new Workload("dataset-partition", PARTITIONS, count -> readPrices(prices, count))));
+  }
+
+  private void mapOnManyThreads(int count) {
+    var subscriber = new BoundedDemand(new CompletableFuture<>());
+    wideEngine.map(new NoOp(), Collections.nCopies(count, 0)).subscribe(subscriber);
+    subscriber.end().join();
   }
 
   private static Map<String, Integer> tableOf(int size) {
@@ -116,6 +141,32 @@ public final class CusinartCounts {
 
   private void run(DistributedComputation<Integer, Integer> task, int count) {
     var _ = engine.submit(task, count).join();
+  }
+
+  /** Requests two outcomes for each thread, as a {@code stream} does on a large cluster. */
+  private record BoundedDemand(CompletableFuture<Boolean> end)
+      implements Flow.Subscriber<Outcome<Long>> {
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      subscription.request(2L * MANY_THREADS);
+    }
+
+    @Override
+    public void onNext(Outcome<Long> outcome) {
+      if (!(outcome instanceof Outcome.Completed)) {
+        onError(new IllegalStateException(outcome.toString()));
+      }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      end.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onComplete() {
+      end.complete(true);
+    }
   }
 
   record Room(Map<String, Integer> members, long messages) implements Entity<Room, Integer, Long> {
