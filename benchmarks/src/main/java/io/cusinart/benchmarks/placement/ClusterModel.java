@@ -45,12 +45,6 @@ final class ClusterModel {
 
   private static final long TIME_LIMIT_NANOS = 48 * 3_600 * SECOND;
 
-  /**
-   * Larger clusters send no load reports, and leave all dispatching to the actor, because visiting
-   * every worker for each reply would dominate their simulation.
-   */
-  private static final int MAX_SMALL_WORKERS = 32;
-
   /** The crash of a worker's process, and the start of the next one. */
   record Crash(int worker, long nanos, long restartNanos) {}
 
@@ -59,6 +53,7 @@ final class ClusterModel {
   final List<SubmitterNode> submitters = new ArrayList<>();
   final List<JobRun> jobs = new ArrayList<>();
   final List<Crash> crashes = new ArrayList<>();
+  final CpuMeter submitterCpu = new CpuMeter();
   int refusals;
   int parkedBodies;
 
@@ -155,6 +150,8 @@ final class ClusterModel {
       }
       case DRAINED -> {
         setState(worker, NodeState.DRAINING);
+        submitters.forEach(
+            each -> each.inputsOn(worker::equals).forEach(input -> input.drainedAttempts++));
         worker.cancelAttempts(ModelAttempt::isQueued);
         clock.after(REMOVAL_NANOS / 2, () -> worker.cancelAttempts(_ -> true));
         clock.after(REMOVAL_NANOS, worker::kill);
@@ -223,7 +220,7 @@ final class ClusterModel {
         submitter.checkHealth();
       }
       if (fullSecond || submitter.tasks.tasksOut() > 0) {
-        submitter.tasks.sweep(now);
+        submitterCpu.run(() -> submitter.tasks.sweep(now));
       }
     }
     clock.after(SWEEP_NANOS, this::sweep);
@@ -238,10 +235,6 @@ final class ClusterModel {
 
   List<ModelWorker> liveWorkers() {
     return members.values().stream().filter(ModelWorker::isAlive).toList();
-  }
-
-  boolean isSmall() {
-    return plans.size() <= MAX_SMALL_WORKERS;
   }
 
   void register(TaskId id, InputRun input) {

@@ -11,6 +11,7 @@ final class EventClock implements SubmitterEnvironment {
 
   static final long MILLI = 1_000_000;
   static final long SECOND = 1_000 * MILLI;
+  private static final long SUBMITTER_HEAP_BYTES = 2L << 30;
 
   private record Event(long nanos, long serial, Runnable action) implements Comparable<Event> {
     @Override
@@ -68,6 +69,11 @@ final class EventClock implements SubmitterEnvironment {
   @Override
   public void startThread(Runnable action) {
     after(0, action);
+  }
+
+  @Override
+  public long maxHeapBytes() {
+    return SUBMITTER_HEAP_BYTES;
   }
 
   @Override

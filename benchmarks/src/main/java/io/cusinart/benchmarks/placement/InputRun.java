@@ -30,6 +30,9 @@ final class InputRun {
   /** True if a body has thrown or hung because of its worker. */
   boolean harmed;
 
+  /** The attempts that were on a worker when it began to drain. */
+  int drainedAttempts;
+
   @Nullable TaskOutcome outcome;
   long endedNanos;
 

@@ -4,8 +4,8 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.placement.AdaptiveBatchSize;
+import io.cusinart.core.internal.placement.JobWindow;
 import io.cusinart.core.protocol.Request;
-import io.cusinart.core.scheduling.LateBinding;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.EncodedTask;
 import io.cusinart.core.submission.PendingTask;
@@ -23,12 +23,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caller of a simulated job. It submits the inputs, in batches of the engine's sizes but
- * without encoding them, and records their outcomes. Not thread-safe.
+ * The caller of a simulated job. It submits the inputs, within the engine's windows and in batches
+ * of its sizes but without encoding them, and records their outcomes. Not thread-safe.
  */
 final class JobRun implements TaskBatch.Sink {
-
-  private static final int MAX_INPUTS_IN_FLIGHT = 16_384;
 
   final JobPlan plan;
   final SubmitterNode submitter;
@@ -42,6 +40,7 @@ final class JobRun implements TaskBatch.Sink {
   private final PendingTask.Terms terms;
   private final Consumer<JobRun> onEnd;
   private final AdaptiveBatchSize batchSize = new AdaptiveBatchSize();
+  private final Runnable wake = this::scheduleRead;
 
   /** The last input of each task or batch in flight. */
   private final Set<InputRun> inFlight = new HashSet<>();
@@ -52,6 +51,7 @@ final class JobRun implements TaskBatch.Sink {
   private int read;
   private int ended;
   private boolean readScheduled;
+  private boolean finished;
 
   private boolean cancelled;
 
@@ -76,7 +76,7 @@ final class JobRun implements TaskBatch.Sink {
 
   void start() {
     cluster.jobs.add(this);
-    readInputs();
+    cluster.submitterCpu.run(this::readInputs);
   }
 
   void cancel() {
@@ -94,20 +94,37 @@ final class JobRun implements TaskBatch.Sink {
     if (firstFailure != null && !cancelled && plan.kind() == TaskGroup.Kind.MAP_ALL) {
       cancel();
     }
-    while (!cancelled
-        && read < inputs.size()
-        && inFlight.size() < LateBinding.lookAhead(tasks.processors())) {
+    while (!cancelled && read < inputs.size()) {
+      JobWindow window = tasks.jobWindows().window(inputs.get(read).plan.cost().blocking(), wake);
+      int capacity = plan.kind() == TaskGroup.Kind.STREAM ? window.streamInputs() : window.inputs();
+      if (inFlight.size() >= window.batches() || read - ended >= capacity || !engineHasRoom()) {
+        break;
+      }
       int from = read;
-      read += sizeOfNextBatch();
+      read += sizeOfNextBatch(capacity);
       submit(inputs.subList(from, read));
     }
     tasks.requestDispatch();
     if (ended == read && !readScheduled) {
+      finished = true;
+      tasks.jobWindows().removeWaiter(wake);
       onEnd.accept(this);
     }
   }
 
-  private int sizeOfNextBatch() {
+  /** A program's calls of {@code submit} do not wait, and a job may always have one batch. */
+  private boolean engineHasRoom() {
+    return plan.kind() == null || ended == read || tasks.hasCapacity(wake);
+  }
+
+  private void scheduleRead() {
+    if (!readScheduled && !finished) {
+      readScheduled = true;
+      submitter.runAfter(0, this::readInputs);
+    }
+  }
+
+  private int sizeOfNextBatch(int capacity) {
     JobPlan.Input first = inputs.get(read).plan;
     TaskGroup group = terms.group();
     boolean alone =
@@ -116,7 +133,7 @@ final class JobRun implements TaskBatch.Sink {
             || first.cost().blocking()
             || first.payload().size() != 1;
     long nanos = alone ? 0 : tasks.learnedNanos(plan.computation(), 1, first.cost());
-    int limit = batchSize.limit(nanos, MAX_INPUTS_IN_FLIGHT, tasks.processors());
+    int limit = batchSize.limit(nanos, capacity, tasks.processors());
     int count = 1;
     while (count < limit
         && read + count < inputs.size()
@@ -199,10 +216,7 @@ final class JobRun implements TaskBatch.Sink {
     if (firstFailure == null && !input.isCompleted()) {
       firstFailure = input;
     }
-    if (!readScheduled) {
-      readScheduled = true;
-      cluster.clock.after(0, this::readInputs);
-    }
+    scheduleRead();
   }
 
   int endedInputs() {

@@ -1,7 +1,7 @@
 package io.cusinart.benchmarks.placement;
 
+import io.cusinart.core.settings.SubmissionSettings;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * A seeded discrete-event simulation of one job. The submitter is the engine's own; workers, links
@@ -17,6 +17,9 @@ public final class JobSimulation {
    */
   public record Result(double ratioToIdeal, int lostInputs) {}
 
+  /** The default limit for the bytes in flight would let only 48 of the large inputs run. */
+  private static final long FAR_BYTES = 64L << 30;
+
   private JobSimulation() {}
 
   /** Returns the duration of a job divided by its duration with one ideal shared queue. */
@@ -27,8 +30,12 @@ public final class JobSimulation {
   /** Runs a job without retries and hedging, which continues after failures. */
   public static Result simulate(SimulatedJob.Scenario scenario, int workers, long seed) {
     SimulatedJob job = SimulatedJob.draw(scenario, workers, seed);
-    var cluster =
-        new ClusterModel(IntStream.range(0, workers).mapToObj(job::planWorker).toList(), seed);
+    var cluster = new ClusterModel(job.planWorkers(), seed);
+    if (scenario == SimulatedJob.Scenario.FAR) {
+      double hedgeBudget = cluster.execution.submission().hedgeBudget();
+      cluster.execution =
+          cluster.execution.withSubmission(new SubmissionSettings(0, FAR_BYTES, hedgeBudget));
+    }
     cluster.addProgram(0, 0, List.of(job.planJob()));
     cluster.runUntil(() -> !cluster.jobs.isEmpty());
     JobRun run = cluster.jobs.getFirst();

@@ -186,7 +186,7 @@ final class ModelWorker {
   /** Returns the load report that accompanies a result, if one is due. */
   @Nullable LoadReport sampleLoad() {
     long now = cluster.clock.nanoTime();
-    if (now < nextLoadNanos || !cluster.isSmall()) {
+    if (now < nextLoadNanos) {
       return null;
     }
     nextLoadNanos = now + LOAD_INTERVAL_NANOS;

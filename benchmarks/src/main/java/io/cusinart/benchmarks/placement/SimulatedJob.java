@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -84,7 +85,11 @@ public record SimulatedJob(Scenario scenario, int workers, List<Long> taskNanos)
     return position >= 0 && position < 1 << (percent / 20);
   }
 
-  WorkerPlan planWorker(int worker) {
+  List<WorkerPlan> planWorkers() {
+    return IntStream.range(0, workers).mapToObj(this::planWorker).toList();
+  }
+
+  private WorkerPlan planWorker(int worker) {
     boolean quarter = worker % 4 == 0;
     List<Fault> faults =
         switch (scenario) {
@@ -121,9 +126,14 @@ public record SimulatedJob(Scenario scenario, int workers, List<Long> taskNanos)
    * any delay.
    */
   long idealNanos() {
+    return idealNanos(planWorkers(), taskNanos);
+  }
+
+  /** Returns that duration for these tasks, on workers with equally many threads. */
+  static long idealNanos(List<WorkerPlan> plans, List<Long> taskNanos) {
     var free = new PriorityQueue<FreeThread>(Comparator.comparingLong(FreeThread::nanos));
-    for (int i = 0; i < workers * THREADS; i++) {
-      WorkerPlan worker = planWorker(i % workers);
+    for (int i = 0; i < plans.size() * plans.getFirst().threads(); i++) {
+      WorkerPlan worker = plans.get(i % plans.size());
       long soundNanos =
           Stream.of(Kind.DEAD, Kind.BROKEN, Kind.HANGING)
               .mapToLong(kind -> worker.endOf(kind, 0))

@@ -6,6 +6,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.facts.Fact;
+import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.routing.SubmitterActor;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,18 +61,23 @@ final class SubmitterNode {
             cluster.stateMachines);
     this.tasks = new PendingTasks(dependencies, Metrics.NONE, new StateSession(), cluster.clock);
     this.replies = SubmitterActor.newReplyHandler(tasks, views);
-    tasks.onDispatchNeeded(() -> cluster.clock.after(WAKE_UP_NANOS, tasks::dispatchHeld));
+    tasks.onDispatchNeeded(() -> runAfter(WAKE_UP_NANOS, tasks::dispatchHeld));
+  }
+
+  /** Schedules work of this submitter. */
+  void runAfter(long nanos, Runnable action) {
+    cluster.clock.after(nanos, () -> cluster.submitterCpu.run(action));
   }
 
   void receive(Reply reply) {
-    if (cluster.isSmall()) {
-      tasks.completeInBatch(() -> replies.accept(reply));
-    } else {
-      replies.accept(reply);
-    }
+    cluster.submitterCpu.run(() -> tasks.completeInBatch(() -> replies.accept(reply)));
   }
 
   void updateMembers(List<ModelWorker> members) {
+    cluster.submitterCpu.run(() -> applyMembers(members));
+  }
+
+  private void applyMembers(List<ModelWorker> members) {
     members.forEach(
         worker -> links.computeIfAbsent(worker.incarnation, _ -> new ModelLink(this, worker)));
     links.values().removeIf(link -> link.worker.state == NodeState.DOWN);
@@ -99,8 +106,13 @@ final class SubmitterNode {
    * Returns the inputs of the {@linkplain ModelLink#openAttempts open attempts} on live workers.
    */
   List<InputRun> inputsOfOpenAttempts() {
+    return inputsOn(ModelWorker::isAlive);
+  }
+
+  /** Returns the inputs of the open attempts on the matching workers. */
+  List<InputRun> inputsOn(Predicate<ModelWorker> which) {
     return links.values().stream()
-        .filter(link -> link.worker.isAlive())
+        .filter(link -> which.test(link.worker))
         .flatMap(link -> link.openAttempts.values().stream())
         .flatMap(List::stream)
         .toList();
@@ -113,8 +125,9 @@ final class SubmitterNode {
       if (worker.isAlive() && worker.state == NodeState.UP) {
         views.recordReady(worker.incarnation);
         views.recordRoundTrip(worker.incarnation, link.drawDelay() + link.drawDelay());
-        if (cluster.isSmall() && tasks.tasksOut() > 0) {
-          views.updateLoad(worker.readLoad());
+        if (tasks.tasksOut() > 0) {
+          LoadReport load = worker.readLoad();
+          cluster.submitterCpu.run(() -> views.updateLoad(load));
         }
       }
     }

@@ -26,7 +26,7 @@ final class OutcomeChecks {
           if (!isTrue(input)) {
             found.add("missing or untrue outcome: " + input);
           }
-          if (input.starts.size() > attemptsOf(input.job.plan.options())) {
+          if (countStarts(input) > attemptsOf(input.job.plan.options())) {
             found.add("too many starts: " + input);
           }
         });
@@ -39,6 +39,14 @@ final class OutcomeChecks {
       }
     }
     return found;
+  }
+
+  /**
+   * Returns the starts that count, which for a repeatable task are those that no drain has ended.
+   */
+  private static long countStarts(InputRun input) {
+    boolean repeatable = attemptsOf(input.job.plan.options()) > 1;
+    return input.starts.size() - (repeatable ? input.drainedAttempts : 0);
   }
 
   static int attemptsOf(Options options) {
