@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The nodes from which a strategy chooses. Immutable.
@@ -129,17 +130,20 @@ record Candidates(
    * if there {@linkplain #areMany are many}, otherwise all that are up.
    */
   static List<NodeView> representatives(ClusterView view, TaskRequest request) {
-    return areMany(view, request)
-        ? IntStream.range(0, VISITED_UP_TO)
-            .mapToObj(i -> view.up(i * view.upCount() / VISITED_UP_TO))
-            .toList()
-        : view.allUp();
+    return areMany(view, request) ? evenlySpaced(view, VISITED_UP_TO).toList() : view.allUp();
+  }
+
+  /** Returns a systematic sample of at most this many of the workers that are up. */
+  static Stream<NodeView> evenlySpaced(ClusterView view, int most) {
+    int size = Math.min(most, view.upCount());
+    return IntStream.range(0, size).mapToObj(i -> view.up(i * view.upCount() / size));
   }
 
   /** Returns whether every worker that is up may run the task. */
   private static boolean anyNodeMayRun(ClusterView view, TaskRequest request) {
     return request.target() instanceof Target.Anywhere
-        && request.excluded().isEmpty()
+        && (request.excluded().isEmpty()
+            || (view.upCount() > VISITED_UP_TO && request.excluded().sparesAll(view)))
         && request.cost().memoryBytes() <= view.leastHeapFreeBytes();
   }
 

@@ -4,9 +4,11 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.health.LoadReport;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of the cluster as one submitter sees it. Immutable, so that threads can place tasks
@@ -35,6 +37,11 @@ public final class ClusterView {
 
   private final int processors;
   private final long leastHeapFreeBytes;
+
+  /**
+   * The sorted incarnations of {@link #up}. Only retries need them, so the first one fills this.
+   */
+  private volatile long @Nullable [] upIncarnations;
 
   /**
    * Creates a view of these nodes, which are copied and sorted.
@@ -107,6 +114,16 @@ public final class ClusterView {
   /** Returns the number of workers that are up; only these can be eligible. */
   public int upCount() {
     return up.length;
+  }
+
+  /** Returns whether this incarnation is a worker that is up. */
+  boolean isUp(long incarnation) {
+    long[] sorted = upIncarnations;
+    if (sorted == null) {
+      sorted = allUp.stream().mapToLong(node -> node.info().incarnation()).sorted().toArray();
+      upIncarnations = sorted;
+    }
+    return Arrays.binarySearch(sorted, incarnation) >= 0;
   }
 
   /** Returns one of the workers that are up, in the order of {@link #nodes}. */

@@ -20,4 +20,9 @@ public record Exclusions(Set<Long> tried, Set<Long> incompatible) {
   boolean isEmpty() {
     return tried.isEmpty() && incompatible.isEmpty();
   }
+
+  /** Returns whether no worker that is up is excluded, as after the loss of an attempt's node. */
+  boolean sparesAll(ClusterView view) {
+    return incompatible.isEmpty() && tried.stream().noneMatch(view::isUp);
+  }
 }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -328,6 +329,11 @@ public final class HeldTasks<T> {
     /** Passes over all flows with the constraint of this task, which has found no worker. */
     public void block(Ticket<T> ticket) {
       blocked.add(ticket.flow().constraint());
+    }
+
+    /** Passes over all flows whose constraint matches. Needs the lock of the queue. */
+    public void blockAll(Predicate<Object> constraints) {
+      flows.keySet().stream().map(FlowKey::constraint).filter(constraints).forEach(blocked::add);
     }
   }
 }

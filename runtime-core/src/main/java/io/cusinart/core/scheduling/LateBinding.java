@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a task is bound to a worker now or stays on its submitter. Thread-safe.
@@ -51,6 +52,9 @@ public final class LateBinding {
 
   /** Time in transit from which a task may wait for a nearer worker without a known run time. */
   private static final long SLOW_LINK_NANOS = 500_000_000;
+
+  /** The number of workers that are examined on a large cluster for each one that has capacity. */
+  private static final int FULL_PER_OPEN = 8;
 
   /** The number of tasks or batches that a map may have in flight on any cluster. */
   public static final int MIN_LOOK_AHEAD = 1_024;
@@ -202,16 +206,33 @@ public final class LateBinding {
   }
 
   /**
-   * Returns all eligible workers. Of many, it leaves out the full ones, unless the others must be
-   * compared with them because the computation has failures.
+   * Returns all eligible workers. Of many, it leaves out the full ones, except for enough healthy
+   * ones to show {@link Avoidance} that waiting is worthwhile.
    */
   private Candidates drawAll(ClusterView view, Demand demand, RandomGenerator random) {
     TaskRequest request = demand.request();
-    return Candidates.areMany(view, request)
-            && !demand.lane().isolated()
-            && failures.of(request.computation()) == null
-        ? new Candidates(windows.withCapacity(view, demand.lane()), false)
-        : Candidates.draw(view, request, true, random);
+    Lane lane = demand.lane();
+    if (Candidates.areMany(view, request)) {
+      List<NodeView> open = windows.withCapacity(view, lane);
+      ComputationHealth health = failures.of(request.computation());
+      if (health == null) {
+        return new Candidates(open, false);
+      }
+      List<NodeView> full =
+          Candidates.evenlySpaced(view, FULL_PER_OPEN * (open.size() + 1))
+              .filter(node -> !windows.hasCapacity(node, lane))
+              .filter(node -> health.standing(node.info().incarnation()) == Standing.HEALTHY)
+              .toList();
+      if (full.size() > open.size()) {
+        return new Candidates(Stream.concat(open.stream(), full.stream()).toList(), false);
+      }
+    }
+    return Candidates.draw(view, request, true, random);
+  }
+
+  /** Returns whether there are many workers, and none of them has capacity in a lane. */
+  public boolean areManyAndFull(ClusterView view, Lane lane) {
+    return view.upCount() > Candidates.VISITED_UP_TO && windows.withCapacity(view, lane).isEmpty();
   }
 
   /** Returns all workers that are eligible for a resolved task. */

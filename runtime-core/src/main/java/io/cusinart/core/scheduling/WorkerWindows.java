@@ -255,8 +255,13 @@ public final class WorkerWindows {
     return used < THREAD || used < THREAD * threads(node, lane);
   }
 
-  /** Returns the workers that have capacity in a lane that is not isolated. */
+  /** Returns the workers that have capacity in a lane. */
   List<NodeView> withCapacity(ClusterView view, Lane lane) {
+    if (lane.isolated()) {
+      return withCapacity(view, lane.shared()).stream()
+          .filter(node -> hasCapacity(node, lane))
+          .toList();
+    }
     return openByLane.computeIfAbsent(lane.key(), () -> new OpenWindows(this, lane)).find(view);
   }
 

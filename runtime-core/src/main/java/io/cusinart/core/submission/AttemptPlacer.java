@@ -103,6 +103,11 @@ final class AttemptPlacer {
     return reservation;
   }
 
+  /** Returns whether there are many workers, and none of them has capacity in a lane. */
+  boolean areManyAndFull(WorkerWindows.Lane lane) {
+    return binding.areManyAndFull(dependencies.views().view(), lane);
+  }
+
   /** Returns the workers that the task avoids if it can. */
   Set<Long> suspectsOf(PendingTask entry) {
     ComputationHealth health = failures.of(entry.task.name());

@@ -264,10 +264,24 @@ final class DispatchQueue {
           || placer.binding.isRestricted(ticket.task().task.name())) {
         round.skip(ticket);
       } else {
-        round.block(ticket);
+        block(round, ticket);
       }
     }
     requestDrain();
+  }
+
+  /**
+   * Passes over the flows that would find no worker either. Each lost worker leaves a flow of its
+   * own, so a large cluster that is full is not asked for each of them.
+   */
+  private void block(HeldTasks<PendingTask>.Round round, HeldTasks.Ticket<PendingTask> ticket) {
+    round.block(ticket);
+    WorkerWindows.Lane lane = ((Constraint) ticket.flow().constraint()).lane();
+    if (placer.areManyAndFull(lane)) {
+      synchronized (held) {
+        round.blockAll(each -> ((Constraint) each).lane().equals(lane));
+      }
+    }
   }
 
   /**

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -131,6 +132,27 @@ final class LargeClusterTest {
     sweep(1);
 
     assertThat(submitter.sent()).extracting(AttemptKey::incarnation).containsExactly(7L, 9L);
+  }
+
+  @Test
+  void theTasksOfManyLostWorkersAreNotOfferedOneByOneToAFullCluster() {
+    var _ = submitter.submitAll(TASK, 2 * WORKERS + 1);
+    submitter.workers(LongStream.rangeClosed(1, WORKERS - 20).toArray());
+    assertThat(submitter.sent()).hasSize(2 * WORKERS);
+    long before = submitter.placements();
+
+    submitter.tasks.dispatchHeld();
+
+    assertThat(submitter.placements() - before).isOne();
+  }
+
+  @Test
+  void aFailingWorkerIsAvoidedWhileAllOthersAreFull() {
+    for (int i = 0; i < 5; i++) {
+      submitter.failures.failed(NAME, 7, submitter.tick(), "IOException");
+    }
+
+    assertThat(submitter.fill(TASK)).hasSize(2 * WORKERS - 2).doesNotContain(7L);
   }
 
   /** Submits inputs of 8 MiB until the engine makes their job wait. */

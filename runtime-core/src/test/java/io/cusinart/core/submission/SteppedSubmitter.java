@@ -42,6 +42,7 @@ final class SteppedSubmitter extends SubmitterFixture {
 
   private static final class ManualClock implements SubmitterEnvironment {
     private final RandomGenerator random = new SplittableRandom(TestSeed.get());
+    private long placements;
     private long now;
 
     @Override
@@ -56,6 +57,7 @@ final class SteppedSubmitter extends SubmitterFixture {
 
     @Override
     public RandomGenerator random() {
+      placements++;
       return random;
     }
 
@@ -143,6 +145,11 @@ final class SteppedSubmitter extends SubmitterFixture {
   /** Advances the clock by a nanosecond, and returns the time. */
   long tick() {
     return ++clock.now;
+  }
+
+  /** Returns the number of placements so far, each of which asks for the random numbers. */
+  long placements() {
+    return clock.placements;
   }
 
   void pass(long millis) {
