@@ -54,7 +54,13 @@ public final class RetryBudget {
     this(nowNanos, FRACTION, PER_SECOND, reserve);
   }
 
-  RetryBudget(long nowNanos, double fraction, double perSecond, double reserve) {
+  /**
+   * Creates a full budget.
+   *
+   * @param fraction tokens per new task
+   * @param reserve initial and maximum number of tokens
+   */
+  public RetryBudget(long nowNanos, double fraction, double perSecond, double reserve) {
     this.lastNanos = nowNanos;
     this.fraction = fraction;
     this.perSecond = perSecond;

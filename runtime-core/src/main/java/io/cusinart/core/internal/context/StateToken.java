@@ -39,6 +39,11 @@ public final class StateToken {
         : new StateToken(new TreeMap<>(Map.of(writer, number)));
   }
 
+  /** Returns the token of several writers, whose numbers are positive. */
+  public static StateToken of(Map<Long, Long> numbers) {
+    return numbers.isEmpty() ? NONE : new StateToken(new TreeMap<>(numbers));
+  }
+
   /** Returns the number of each writer. */
   public Map<Long, Long> numbers() {
     return Collections.unmodifiableMap(numbers);
