@@ -52,6 +52,10 @@ final class OverwrittenValuesTest {
     return workers.at(node).with(options).<Integer, String>orMap("map").blocking();
   }
 
+  private ORMap.Blocking<Integer, String> mapAtMajority(int node) {
+    return workers.at(node).<Integer, String>orMap("map").at(SimulatedWorkers.MAJORITY).blocking();
+  }
+
   private static void fill(ORMap.Blocking<Integer, String> map, String value) {
     IntStream.range(0, KEYS).forEach(key -> map.put(key, value));
   }
@@ -93,6 +97,22 @@ final class OverwrittenValuesTest {
     mapAt(1, BRIEF).put(KEYS - 1, "new");
 
     expireAndSweep(KEYS - 1);
+  }
+
+  @Test
+  void valueAtHomeStaysGoneAfterAWorkerWithAnEarlierClockHasReplacedItsSuccessor() {
+    fill(mapAt(0, StateOptions.DEFAULT), OLD);
+    workers.replicas.converge();
+    workers.isolate(2);
+    workers.replicas.node(0).setClockAhead(Duration.ofSeconds(5));
+    mapAt(0, StateOptions.DEFAULT).put(1, "at home");
+
+    workers.withBlockingCalls(() -> {
+      mapAtMajority(0).put(1, "longer than at home");
+      mapAtMajority(1).put(1, LONGER);
+    });
+
+    assertThat(mapAt(0, StateOptions.DEFAULT).get(1)).contains(LONGER);
   }
 
   @Test

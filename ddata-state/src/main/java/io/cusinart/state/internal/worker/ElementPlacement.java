@@ -150,6 +150,9 @@ final class ElementPlacement {
       }
       if (each.part != target) {
         earliestMillis = Math.max(earliestMillis, each.latest().atMillis() + 1);
+      } else if (target != home) {
+        // The replaced write may outrank one at home that has not arrived here yet.
+        earliestMillis = Math.max(earliestMillis, each.latest().atMillis());
       }
     }
     add(part, at, tag, value, earliestMillis);
