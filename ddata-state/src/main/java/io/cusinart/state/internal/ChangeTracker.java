@@ -1,5 +1,6 @@
 package io.cusinart.state.internal;
 
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -16,11 +17,24 @@ public interface ChangeTracker {
    */
   long lastChange();
 
+  /**
+   * Returns the numbers of the changes of other writers without which an update of this worker may
+   * not show its effect, unless all workers have them. Empty on a small cluster, whose workers all
+   * get a change at the same time.
+   */
+  default Map<Long, Long> dependencies() {
+    return Map.of();
+  }
+
   /** Returns whether this replica has all changes of a writer up to a number. */
   boolean has(long writer, long number);
 
+  /** Records that a task or a call begins to wait, which allows a few requests to writers. */
+  default void beginWait() {}
+
   /**
-   * Asks a writer for its changes up to a number, or the other workers if it has left.
+   * Asks a writer for its changes up to a number, or the other workers if it has left. If too many
+   * writers have been asked, it may only wait for them.
    *
    * @return completes with whether they have arrived: false if the writer is suspected, or has been
    *     silent for a second. Never fails, and never completes on an event loop.

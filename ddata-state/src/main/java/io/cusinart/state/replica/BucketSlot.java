@@ -282,6 +282,9 @@ final class BucketSlot {
     R result = update.apply(builder);
     Bucket delta = restored.addRemovalsTo(builder.delta());
     Bucket next = bucket.join(delta);
+    if (replica.numbers().isPaced() && (next.isSameObject(bucket) || removesEntry(delta, next))) {
+      replica.numbers().dependOnReceived();
+    }
     if (next.isSameObject(bucket)) {
       return new QueuedUpdate<>(result, Optional.empty(), false);
     }
@@ -309,13 +312,17 @@ final class BucketSlot {
    * they have replaced.
    */
   private Bucket toConfirm(Bucket delta, Bucket next) {
+    return removesEntry(delta, next) ? next : delta;
+  }
+
+  private boolean removesEntry(Bucket delta, Bucket next) {
     int sizeWithoutRemovals = bucket.size();
     boolean emptied = false;
     for (int i = 0; i < delta.size(); i++) {
       emptied |= delta.keyAt(i).isDeclaration();
       sizeWithoutRemovals += bucket.get(delta.keyAt(i)).isEmpty() ? 1 : 0;
     }
-    return emptied || next.size() < sizeWithoutRemovals ? next : delta;
+    return emptied || next.size() < sizeWithoutRemovals;
   }
 
   /** Queues the whole bucket to be confirmed with this consistency. */

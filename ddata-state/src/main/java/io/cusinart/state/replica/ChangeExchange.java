@@ -49,9 +49,12 @@ final class ChangeExchange {
   private final RandomGenerator random;
   private final TransferTurns transfers;
   private final CoarseTimer silence;
+  private final PacedRequests sends;
+  private final PacedRequests flushes;
   private final AtomicBoolean sendPlanned = new AtomicBoolean();
   private final AtomicBoolean announcementPlanned = new AtomicBoolean();
   private volatile List<ReplicaLink> trusted = List.of();
+  private volatile Set<ReplicaLink> trustedSet = Set.of();
   private volatile Set<Long> firstPeers = Set.of();
   private volatile boolean closed;
 
@@ -69,6 +72,11 @@ final class ChangeExchange {
     this.random = scheduler.newRandom();
     this.transfers = new TransferTurns(replica);
     this.silence = new CoarseTimer(scheduler, MAX_SILENCE.dividedBy(4));
+    this.sends = new PacedRequests(scheduler, (link, stable) -> link.sender().hasNews(stable));
+    this.flushes =
+        new PacedRequests(
+            scheduler,
+            (link, number) -> !replica.numbers().has(link.peer().id().incarnation(), number));
   }
 
   /** Begins to send the changes of the replica. */
@@ -91,7 +99,11 @@ final class ChangeExchange {
     others.forEach(each -> links.computeIfAbsent(each.incarnation(), _ -> newLink(each)));
     trusted =
         view.trustedOthers().stream().flatMap(each -> link(each.incarnation()).stream()).toList();
+    trustedSet = Set.copyOf(trusted);
     replica.numbers().prune(links.keySet());
+    Set<ReplicaLink> all = Set.copyOf(links.values());
+    sends.setLinks(all);
+    flushes.setLinks(all);
     if (!gone.isEmpty() && !BucketStore.fitsGossip(replica)) {
       // The last changes of a worker that was killed may have reached only some of the others.
       trusted.stream()
@@ -116,6 +128,11 @@ final class ChangeExchange {
   /** Returns the links to the workers that are not suspected. */
   List<ReplicaLink> trusted() {
     return trusted;
+  }
+
+  /** Tests whether there are so many workers that their requests may have to take turns. */
+  boolean isPaced() {
+    return links.size() > PacedRequests.PER_TASK;
   }
 
   /** Tests whether a worker has joined later than this one, and may be about to start its state. */
@@ -145,8 +162,17 @@ final class ChangeExchange {
     } else {
       trimLog();
       log.seal();
-      links.values().forEach(each -> each.sender().sendNews(0));
+      sendNews(0);
       planAnnouncement();
+    }
+  }
+
+  /** Sends to the workers that lack changes or this stable number, as far as it is their turn. */
+  private void sendNews(long stable) {
+    links.values().forEach(each -> sends.add(each, stable));
+    sends.takeAllowed().forEach(each -> each.sender().loop().wake());
+    if (!sends.isEmpty()) {
+      planSend();
     }
   }
 
@@ -164,16 +190,29 @@ final class ChangeExchange {
     announcementPlanned.set(false);
     trimLog();
     long stable = stable();
-    links.values().forEach(each -> each.sender().sendNews(stable));
+    sendNews(stable);
     if (stable < log.lastChange()) {
       planAnnouncement();
+    }
+  }
+
+  /** See {@link ChangeNumbers#beginWait}. */
+  void beginWait() {
+    flushes.deposit();
+    sendFlushes();
+  }
+
+  /** A writer whose turn does not come needs no timer, because it sends its changes anyway. */
+  private void sendFlushes() {
+    for (ReplicaLink each : flushes.takeAllowed()) {
+      var _ = each.peer().call(new PeerRequest.Flush(self));
     }
   }
 
   /** See {@link ChangeNumbers#catchUp}. */
   CompletionStage<Boolean> catchUp(long writer, long number) {
     ReplicaLink link = links.get(writer);
-    if (closed || (link != null && !trusted.contains(link))) {
+    if (closed || (link != null && !trustedSet.contains(link))) {
       return CompletableFuture.completedStage(false);
     }
     ReceivedChanges received = replica.numbers().from(writer);
@@ -185,7 +224,8 @@ final class ChangeExchange {
               if (link == null) {
                 var _ = repairAll().thenRun(giveUp);
               } else {
-                var _ = link.peer().call(new PeerRequest.Flush(self));
+                flushes.add(link, number);
+                sendFlushes();
               }
               long now = scheduler.nanoTime();
               watchCatchUp(result, giveUp, now, now, replies());
@@ -212,7 +252,7 @@ final class ChangeExchange {
 
   /** Returns a number that changes while buckets arrive. */
   long replies() {
-    return links.values().stream().mapToLong(each -> each.repair().replies()).sum();
+    return transfers.replies();
   }
 
   /** Fetches what the trusted workers have. Completes with whether every worker has replied. */

@@ -1,12 +1,14 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.state.internal.ChangeTracker;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** The numbers of a replica's own and received changes, through all incarnations. Thread-safe. */
@@ -19,6 +21,8 @@ final class ChangeNumbers implements ChangeTracker {
   private final Executor executor;
   private final Set<Long> incarnations = ConcurrentHashMap.newKeySet();
   private final Map<Long, ReceivedChanges> received = new ConcurrentHashMap<>();
+  private final AtomicBoolean dependsOnReceived = new AtomicBoolean();
+  private final Map<Long, Long> dependencies = new HashMap<>();
   private volatile long writer;
   private volatile @Nullable ChangeExchange exchange;
 
@@ -45,6 +49,38 @@ final class ChangeNumbers implements ChangeTracker {
     }
   }
 
+  /** Tests whether the changes of a worker may reach the others at quite different times. */
+  boolean isPaced() {
+    ChangeExchange current = exchange;
+    return current != null && current.isPaced();
+  }
+
+  /**
+   * Records an update whose delta does not have its whole effect: it has removed an entry, whose
+   * earlier values another worker has replaced, or another worker has already made its change.
+   */
+  void dependOnReceived() {
+    dependsOnReceived.set(true);
+  }
+
+  @Override
+  public Map<Long, Long> dependencies() {
+    ChangeExchange current = exchange;
+    return current != null && current.isPaced() ? updateDependencies(current) : Map.of();
+  }
+
+  private synchronized Map<Long, Long> updateDependencies(ChangeExchange current) {
+    if (dependsOnReceived.getAndSet(false)) {
+      received.forEach((sender, changes) ->
+          dependencies.put(sender, changes.sendsChanges() ? changes.complete() : 0));
+    }
+    dependencies
+        .entrySet()
+        .removeIf(each ->
+            current.link(each.getKey()).isEmpty() || each.getValue() <= stable(each.getKey()));
+    return Map.copyOf(dependencies);
+  }
+
   @Override
   public long writer() {
     return writer;
@@ -59,6 +95,14 @@ final class ChangeNumbers implements ChangeTracker {
   public boolean has(long sender, long number) {
     ReceivedChanges known = received.get(sender);
     return number <= (known == null ? 0 : known.complete()) || incarnations.contains(sender);
+  }
+
+  @Override
+  public void beginWait() {
+    ChangeExchange current = exchange;
+    if (current != null) {
+      current.beginWait();
+    }
   }
 
   @Override

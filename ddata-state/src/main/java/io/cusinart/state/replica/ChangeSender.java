@@ -48,11 +48,9 @@ final class ChangeSender {
     return confirmed;
   }
 
-  /** Starts to send if the worker lacks changes, or does not know this stable number. */
-  void sendNews(long stableNumber) {
-    if (sent < replica.log().lastChange() || announced < stableNumber) {
-      loop.wake();
-    }
+  /** Tests whether the worker lacks changes, or does not know this stable number. */
+  boolean hasNews(long stableNumber) {
+    return sent < replica.log().lastChange() || announced < stableNumber;
   }
 
   /** Sends the sealed changes, and completes with whether the worker now has them all. */

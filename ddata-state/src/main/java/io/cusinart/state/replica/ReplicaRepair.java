@@ -108,6 +108,7 @@ final class ReplicaRepair {
     Consumer<ReplicaReply> merge =
         reply -> {
           replies.incrementAndGet();
+          transfers.countReply();
           replica.merge(slot, BucketWire.read(reply.bucket().array()));
         };
     boolean mayLackDisk = !peer.upgraded() && slot.id().durable();

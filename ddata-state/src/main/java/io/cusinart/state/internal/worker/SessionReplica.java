@@ -86,7 +86,8 @@ public final class SessionReplica implements StateSession.LocalReplica {
   public StateToken writes() {
     long writer = changes.writer();
     long last = changes.lastChange();
-    return last <= changes.stable(writer) ? StateToken.NONE : StateToken.of(writer, last);
+    StateToken own = last <= changes.stable(writer) ? StateToken.NONE : StateToken.of(writer, last);
+    return own.merge(StateToken.of(changes.dependencies()));
   }
 
   @Override
@@ -101,6 +102,9 @@ public final class SessionReplica implements StateSession.LocalReplica {
         .numbers()
         .forEach((writer, number) -> {
           if (!changes.has(writer, number)) {
+            if (missing.isEmpty()) {
+              changes.beginWait();
+            }
             var wait = new Wait(writer, number, scheduler.nanoTime(), new CompletableFuture<>());
             missing.add(wait.done);
             waits.add(wait);
@@ -132,17 +136,21 @@ public final class SessionReplica implements StateSession.LocalReplica {
 
   /** A writer that still owes a change from an equally long wait is not waited for again. */
   private synchronized boolean givesUp(Wait wait) {
+    long waitedNanos = scheduler.nanoTime() - wait.startNanos;
+    GivenUp before = givenUp.get(wait.writer);
+    if (before == null && waitedNanos < SUSPECTED_TIMEOUT.toNanos()) {
+      return false; // Saves a search of all members for each writer of a token.
+    }
     MembershipView view = members.get();
     boolean trusted =
         view.trustedOthers().stream().anyMatch(each -> each.incarnation() == wait.writer);
     Duration timeout = trusted ? TRUSTED_TIMEOUT : SUSPECTED_TIMEOUT;
-    GivenUp before = givenUp.get(wait.writer);
     if (before != null
         && before.timeout.compareTo(timeout) >= 0
         && !changes.has(wait.writer, before.number)) {
       return true;
     }
-    if (scheduler.nanoTime() - wait.startNanos < timeout.toNanos()) {
+    if (waitedNanos < timeout.toNanos()) {
       return false;
     }
     if (givenUp.size() >= MAX_GIVEN_UP) {
