@@ -221,8 +221,9 @@ public final class Dataset<T> implements AutoCloseable {
    * Returns this dataset with the number of partitions that all <i>later</i> operations by key
    * produce. By default they keep the number, up to 256; after a union or in a join, that of the
    * widest dataset. If the program cannot see the partitions, there is at least one for each thread
-   * of the cluster. An operation throws {@link RuntimeFailure.Invalid} if the numbers of partitions
-   * before and after it have a product above 250,000; the default stays below that.
+   * of the cluster; beyond 64 threads, small data may get fewer. An operation throws {@link
+   * RuntimeFailure.Invalid} if the numbers of partitions before and after it have a product above
+   * 250,000; the default stays below that.
    *
    * @throws IllegalArgumentException unless {@code count} is 1 to 65,536
    */
@@ -370,7 +371,9 @@ public final class Dataset<T> implements AutoCloseable {
 
   private Dataset<T> cache(DistributedComputation<?, Stream<T>> reader) {
     CallSite site = CallSite.current();
-    return derive(Plan.of(Evaluation.store(context, plan, Visibility.VISIBLE, site), reader, site));
+    Plan.Cached cached =
+        Evaluation.store(context, plan, Visibility.VISIBLE, /* mayWait= */ false, site);
+    return derive(Plan.of(cached, reader, site));
   }
 
   /** Returns the results of a function of each partition, in their order. Blocks. */
@@ -430,15 +433,21 @@ public final class Dataset<T> implements AutoCloseable {
    * their results.
    */
   public Stream<T> stream() {
+    return stream(/* mayWait= */ false);
+  }
+
+  private Stream<T> stream(boolean mayWait) {
     Optional<StoredPartitions> cached = cached();
     return cached.isPresent()
         ? PartIterator.stream(cached.get().<T>parts(0))
-        : Evaluation.store(context, plan, Visibility.HIDDEN, CallSite.current()).stored().drain();
+        : Evaluation.store(context, plan, Visibility.HIDDEN, mayWait, CallSite.current())
+            .stored()
+            .drain();
   }
 
   /** Returns all elements in order, as an unmodifiable list that must fit the heap. Blocks. */
   public List<T> toList() {
-    try (Stream<T> elements = stream()) {
+    try (Stream<T> elements = stream(/* mayWait= */ true)) {
       return elements.toList();
     }
   }

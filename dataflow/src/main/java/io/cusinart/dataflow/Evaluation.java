@@ -9,13 +9,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One computation of a plan. It submits each stage as a job without waiting for the earlier ones,
  * whose results the tasks depend on. The output of a shuffle is closed as soon as its readers are
- * submitted, so the workers delete it when they have run. Not thread-safe; used once.
+ * submitted, so the workers delete it when they have run. Only a {@link Merge} may wait, to measure
+ * its data. Not thread-safe; used once.
  */
 final class Evaluation implements AutoCloseable {
 
@@ -77,7 +79,7 @@ final class Evaluation implements AutoCloseable {
       Visibility visibility,
       CallSite site) {
     try (var evaluation = new Evaluation(context, plan, visibility)) {
-      evaluation.submitShuffles();
+      evaluation.submitShuffles(/* mayWait= */ true);
       Plan chosen = Planner.chooseSources(plan, visibility);
       Stage<R> stage = evaluation.fit(chosen, evaluation.capacity).toStage(f, site);
       JobOptions job = evaluation.jobOf(stage, evaluation.planner.layoutOf(plan, visibility));
@@ -87,31 +89,86 @@ final class Evaluation implements AutoCloseable {
     }
   }
 
-  /** Starts to compute the partitions, and returns them as the input of later plans. */
+  /**
+   * Starts to compute the partitions, and returns them as the input of later plans.
+   *
+   * @param mayWait whether this call may wait for earlier stages
+   */
   static Plan.Cached store(
-      DatasetContext context, Plan plan, Visibility visibility, CallSite site) {
+      DatasetContext context, Plan plan, Visibility visibility, boolean mayWait, CallSite site) {
     try (var evaluation = new Evaluation(context, plan, visibility)) {
-      evaluation.submitShuffles();
+      evaluation.submitShuffles(mayWait);
       return new Plan.Cached(
           evaluation.submit(plan, visibility, /* packed= */ false, new Stage.Whole(), site),
           evaluation.planner.layoutOf(plan, visibility),
           plan.input().declared(),
           plan.input().tuned(),
+          plan.maxElements(),
           plan.input().missingInput());
     }
   }
 
   /** Submits the mappers of all shuffles. */
-  private void submitShuffles() {
+  private void submitShuffles(boolean mayWait) {
     for (Shuffle shuffle : planner.shuffles()) {
       var output = new Output();
       output.readers = planner.readersOf(shuffle);
       outputs.put(shuffle, output);
-      Stage.Store sink = shuffle.sinkFor(planner.reducersOf(shuffle), zoneRulesDiffer);
-      boolean packed = planner.packsMappersOf(shuffle);
-      for (Plan side : shuffle.sides()) {
-        output.sides.add(submit(side, Visibility.HIDDEN, packed, sink, shuffle.site()));
+      planner.chooseTasks(shuffle);
+      // A wait would keep the later sources from being read in the meantime.
+      boolean measures = mayWait && !planner.hasSourcesAfter(shuffle);
+      Optional<Merge> merge =
+          planner
+              .mergeOf(shuffle)
+              .filter(each ->
+                  each.doublesReducers() || (measures && each.savesParts(predictBytes(shuffle))));
+      if (merge.isPresent()) {
+        submitMappers(shuffle, shuffle.sides().stream().map(Plan::withoutSummary).toList(), 1);
+        submitMergers(shuffle, merge.get(), measures);
+      } else {
+        submitMappers(shuffle, shuffle.sides(), planner.reducersOf(shuffle));
       }
+    }
+  }
+
+  /** Returns the size of the shuffles that the mappers read, unless they may expand. Blocks. */
+  private double predictBytes(Shuffle shuffle) {
+    var inputs = new ArrayList<StoredPartitions>();
+    for (Plan side : shuffle.sides()) {
+      if (side.mayExpand() || !(side.input() instanceof Shuffle earlier)) {
+        return Merge.UNKNOWN_BYTES;
+      }
+      inputs.addAll(outputOf(earlier).sides);
+    }
+    return inputs.stream().mapToDouble(StoredPartitions::awaitBytes).sum();
+  }
+
+  private void submitMappers(Shuffle shuffle, List<Plan> sides, int parts) {
+    Stage.Store sink = shuffle.sinkFor(parts, zoneRulesDiffer);
+    boolean packed = planner.packsMappersOf(shuffle);
+    for (Plan side : sides) {
+      outputOf(shuffle).sides.add(submit(side, Visibility.HIDDEN, packed, sink, shuffle.site()));
+    }
+  }
+
+  /** Replaces the stored sides of a shuffle by the results of mergers. */
+  private void submitMergers(Shuffle shuffle, Merge merge, boolean measures) {
+    List<StoredPartitions> sides = outputOf(shuffle).sides;
+    var mergers = new ArrayList<Plan>();
+    double total = 0;
+    for (StoredPartitions side : sides) {
+      double bytes = measures ? side.awaitBytes() : Merge.UNKNOWN_BYTES;
+      mergers.add(
+          ShufflePlans.merging(side.inGroups(merge.mergersOf(side.count(), bytes)), shuffle));
+      total += bytes;
+    }
+    int count = mergers.stream().mapToInt(each -> each.input().declared().partitions()).sum();
+    planner.setReducers(shuffle, merge.reducersOf(count, total));
+    Stage.Store sink = shuffle.sinkFor(planner.reducersOf(shuffle), zoneRulesDiffer);
+    for (int i = 0; i < sides.size(); i++) {
+      StoredPartitions merged =
+          submit(mergers.get(i), Visibility.HIDDEN, /* packed= */ false, sink, shuffle.site());
+      sides.set(i, merged).close();
     }
   }
 

@@ -33,6 +33,11 @@ record Plan(
       return declared();
     }
 
+    /** Returns an upper bound of the number of elements, which is infinite if none is known. */
+    default double maxElements() {
+      return Double.POSITIVE_INFINITY;
+    }
+
     /** Returns the shuffles whose parts the partitions read, as often as they are read. */
     default List<Shuffle> shuffles() {
       return List.of();
@@ -43,7 +48,12 @@ record Plan(
   }
 
   /** One partition for each source. */
-  record Listed(List<?> sources, Optional<CallSite> missingInput) implements Input {
+  record Listed(List<?> sources, double maxElements, Optional<CallSite> missingInput)
+      implements Input {
+    Listed(List<?> sources) {
+      this(sources, Double.POSITIVE_INFINITY, Optional.empty());
+    }
+
     @Override
     public Extent declared() {
       return Extent.of(sources.size());
@@ -80,6 +90,7 @@ record Plan(
       Layout layout,
       Extent declared,
       Extent tuned,
+      double maxElements,
       Optional<CallSite> missingInput)
       implements Input {}
 
@@ -95,20 +106,21 @@ record Plan(
       int to = (int) ((i + 1) * all.size() / partitions);
       slices.add(new ArrayList<>(all.subList(from, to)));
     }
-    return of(new Listed(slices, Optional.empty()), new PartitionReaders.OfList<>(), site);
+    var listed = new Listed(slices, all.size(), Optional.empty());
+    return of(listed, new PartitionReaders.OfList<>(), site);
   }
 
   /** Returns the plan of {@link Dataset#read}. */
   static <S, T> Plan ofSources(
       List<S> sources, DistributedComputation<S, Stream<T>> reader, CallSite site) {
     if (sources.isEmpty()) {
-      var none = new Listed(List.of(new ArrayList<T>()), Optional.of(site));
+      var none = new Listed(List.of(new ArrayList<T>()), 0, Optional.of(site));
       return of(none, new PartitionReaders.OfList<>(), site);
     }
     if ((Object) reader instanceof TunableReader<?, ?, ?> tunable) {
       return ofTunable(List.copyOf(sources), tunable, site);
     }
-    var listed = new Listed(List.copyOf(sources), Optional.empty());
+    var listed = new Listed(List.copyOf(sources));
     return of(listed, new PartitionReaders.OfSource<>(reader), site);
   }
 
@@ -138,6 +150,30 @@ record Plan(
         reader,
         append(steps, (PartitionFunction<Object, Stream<Object>>) step),
         append(operations, site.operation()));
+  }
+
+  /** Tests whether the reader or a step may return more elements than it gets. */
+  boolean mayExpand() {
+    return steps.stream().anyMatch(Steps::mayExpand)
+        || ((Object) reader instanceof ShuffleReader<?, ?, ?, ?> byKey
+            && mayExpand(byKey.operator()));
+  }
+
+  private static boolean mayExpand(KeyOperator<?, ?, ?, ?, ?> operator) {
+    return !(operator instanceof Aggregations.Reduce<?, ?>
+        || operator instanceof Aggregations.Group<?, ?>
+        || operator instanceof Joins.Membership<?, ?>);
+  }
+
+  /** Like {@link Input#maxElements}, after the steps. */
+  double maxElements() {
+    return mayExpand() ? Double.POSITIVE_INFINITY : input.maxElements();
+  }
+
+  /** Returns a copy that does not end with a summary of the {@link KeyTypes}. */
+  Plan withoutSummary() {
+    return new Plan(
+        input, reader, steps.stream().flatMap(Steps::withoutSummary).toList(), operations);
   }
 
   /** Returns whether workers of a version that cannot spill lack the reader. */

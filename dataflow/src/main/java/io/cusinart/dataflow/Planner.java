@@ -7,15 +7,23 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
  * Chooses the partitions of one {@link Evaluation} by one rule: partitions that the program can see
  * are as it has <i>declared</i> them, and all others are <i>tuned</i>. Tuning packs small sources,
- * divides large ones, and gives a shuffle a reducer for each thread. Immutable once created.
+ * divides large ones, and gives a shuffle a reducer for each thread that its data may need. Not
+ * thread-safe.
  */
 final class Planner {
+
+  /** This many tasks cost too little to be worth saving, so smaller clusters use all threads. */
+  static final int FEW_TASKS = 64;
+
+  /** Applies to collections whose elements have not multiplied. */
+  private static final int ELEMENTS_PER_REDUCER = 256;
 
   /** The visibility of the partitions of a dataset to the program. */
   enum Visibility {
@@ -36,12 +44,19 @@ final class Planner {
     boolean visible;
     int readers;
     int maxThreads = Integer.MAX_VALUE;
+    int mappers;
+    int wanted;
     int reducers;
     boolean packsMappers;
   }
 
   private final Map<Shuffle, Choice> choices = new LinkedHashMap<>();
   private final List<Shuffle> shuffles;
+  private final int threads;
+  private final BooleanSupplier canPack;
+
+  /** The index of the last stage that reads a source. The final stage follows the shuffles. */
+  private final int lastSourceReader;
 
   /**
    * Plans all shuffles before a plan.
@@ -50,11 +65,29 @@ final class Planner {
    * @throws io.cusinart.api.RuntimeFailure.Invalid if a shuffle would have too many parts
    */
   Planner(Plan last, Visibility visibility, int threads, BooleanSupplier canPack) {
+    this.threads = threads;
+    this.canPack = canPack;
     findShuffles(last, visibility);
     this.shuffles =
         choices.keySet().stream().sorted(Comparator.comparingInt(Shuffle::depth)).toList();
+    this.lastSourceReader = findLastSourceReader(last);
     shuffles.forEach(this::reserveParts);
-    shuffles.forEach(each -> chooseTasks(each, threads, canPack));
+    shuffles.forEach(this::chooseTasks);
+  }
+
+  private int findLastSourceReader(Plan last) {
+    int index = shuffles.size();
+    List<Plan> stages = List.of(last);
+    while (index > 0 && stages.stream().noneMatch(Planner::readsSource)) {
+      stages = shuffles.get(--index).sides();
+    }
+    return index;
+  }
+
+  private static boolean readsSource(Plan plan) {
+    return readsOf(plan, Visibility.HIDDEN)
+        .map(Read::input)
+        .anyMatch(each -> each instanceof Plan.Listed || each instanceof Plan.Tunable);
   }
 
   /** No recursion, since a loop may add many shuffles. */
@@ -101,7 +134,8 @@ final class Planner {
     }
   }
 
-  private void chooseTasks(Shuffle shuffle, int threads, BooleanSupplier canPack) {
+  /** Chooses the mappers and reducers of a shuffle, given the reducers of the earlier ones. */
+  void chooseTasks(Shuffle shuffle) {
     Choice choice = choiceOf(shuffle);
     Layout mappers =
         Layout.concat(
@@ -109,12 +143,37 @@ final class Planner {
     int packs = mappers.packs().size();
     choice.packsMappers =
         shuffle.isTooWideAsDeclared() && packs < mappers.partitions() && canPack.getAsBoolean();
-    int wanted =
+    choice.mappers = choice.packsMappers ? packs : mappers.partitions();
+    double needed = Math.max(FEW_TASKS, shuffle.maxElements() / ELEMENTS_PER_REDUCER);
+    int used = (int) Math.min(needed, Math.min(threads, choice.maxThreads));
+    choice.wanted =
         choice.visible
             ? shuffle.declared().partitions()
-            : Math.max(shuffle.tuned().partitions(), Math.min(threads, choice.maxThreads));
-    choice.reducers =
-        shuffle.countReducers(choice.packsMappers ? packs : mappers.partitions(), wanted);
+            : Math.max(shuffle.tuned().partitions(), used);
+    choice.reducers = shuffle.countReducers(choice.mappers, choice.wanted);
+  }
+
+  /** Returns the rules for the mergers of a hidden shuffle whose mappers tuning has multiplied. */
+  Optional<Merge> mergeOf(Shuffle shuffle) {
+    Choice choice = choiceOf(shuffle);
+    boolean widened =
+        shuffle.sides().stream()
+            .flatMap(side -> side.input().shuffles().stream())
+            .filter(each -> !choiceOf(each).visible)
+            .anyMatch(each -> reducersOf(each) > Math.max(FEW_TASKS, each.tuned().partitions()));
+    return widened && !choice.visible && !shuffle.hasRequestedCount()
+        ? Optional.of(new Merge(choice.mappers, choice.wanted))
+        : Optional.empty();
+  }
+
+  /** Replaces the reducers of a shuffle. Later shuffles then need {@link #chooseTasks} again. */
+  void setReducers(Shuffle shuffle, int count) {
+    choiceOf(shuffle).reducers = count;
+  }
+
+  /** Tests whether a stage after the mappers of a shuffle reads a source. */
+  boolean hasSourcesAfter(Shuffle shuffle) {
+    return shuffles.indexOf(shuffle) < lastSourceReader;
   }
 
   /** Returns the layout of the partitions that a stage reads. */

@@ -34,6 +34,7 @@ final class Shuffle implements Plan.Input {
   private final boolean tooWideAsDeclared;
   private final int spareMappers;
   private final int depth;
+  private final double maxElements;
   private final Optional<CallSite> missingInput;
 
   /**
@@ -62,6 +63,7 @@ final class Shuffle implements Plan.Input {
                 .mapToInt(Shuffle::depth)
                 .max()
                 .orElse(0);
+    this.maxElements = sides.stream().mapToDouble(Plan::maxElements).sum();
     this.missingInput =
         sides.stream().flatMap(side -> side.input().missingInput().stream()).findFirst();
   }
@@ -89,7 +91,7 @@ final class Shuffle implements Plan.Input {
    * @throws RuntimeFailure.Invalid if the shuffle would have too many parts
    */
   int countReducers(long mappers, int wanted) {
-    int most = Math.clamp(MAX_PARTS / mappers, 1, MAX_REDUCERS);
+    int most = maxReducersAfter(mappers);
     int reducers = requested.orElse(Math.min(wanted, most));
     if (mappers * reducers > MAX_PARTS) {
       String fewer =
@@ -107,6 +109,11 @@ final class Shuffle implements Plan.Input {
                   mappers > MAX_PARTS ? "" : fewer.formatted(most)));
     }
     return reducers;
+  }
+
+  /** Returns the number of reducers that the limit of parts allows. */
+  static int maxReducersAfter(long mappers) {
+    return Math.clamp(MAX_PARTS / mappers, 1, MAX_REDUCERS);
   }
 
   boolean hasRequestedCount() {
@@ -153,6 +160,11 @@ final class Shuffle implements Plan.Input {
   @Override
   public Optional<CallSite> missingInput() {
     return missingInput;
+  }
+
+  @Override
+  public double maxElements() {
+    return maxElements;
   }
 
   @Override

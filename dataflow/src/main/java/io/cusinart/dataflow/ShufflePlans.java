@@ -71,6 +71,18 @@ record ShufflePlans(Plan input, OptionalInt partitions, CallSite site) {
     return Plan.of(shuffle, new PartitionReaders.OfParts<>(), site);
   }
 
+  /**
+   * Returns the plan of the mergers of one side. In a join they summarize the {@link KeyTypes}
+   * instead of the mappers, because the first reducer expects one summary in each part.
+   */
+  static Plan merging(List<?> groups, Shuffle shuffle) {
+    var site = new CallSite("merge", shuffle.site().place());
+    Plan entries = Plan.of(new Plan.Listed(groups), new PartitionReaders.OfParts<>(), site);
+    return shuffle.sides().size() == 1
+        ? entries
+        : entries.then(new Steps.Summarizing<>(), shuffle.site());
+  }
+
   /** The {@link Evaluation} replaces the budget by that of its cluster. */
   private Plan byKey(KeyOperator<?, ?, ?, ?, ?> operator, Plan... sides) {
     var shuffle = new Shuffle(List.of(sides), Shuffle.Routing.BY_KEY, partitions, site);

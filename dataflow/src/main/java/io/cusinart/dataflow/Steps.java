@@ -107,6 +107,22 @@ final class Steps {
     return step instanceof PartitionMapping<?, ?> mapping && mapping.f().getClass() != Keying.class;
   }
 
+  /** Tests whether a step may return more elements than it gets. */
+  static boolean mayExpand(PartitionFunction<?, ?> step) {
+    return step instanceof FlatMapping<?, ?> || seesPartition(step);
+  }
+
+  /** Returns what remains of a step without its summary of the {@link KeyTypes}. */
+  static Stream<PartitionFunction<Object, Stream<Object>>> withoutSummary(
+      PartitionFunction<Object, Stream<Object>> step) {
+    return switch (step) {
+      case Summarizing<Object> _ -> Stream.empty();
+      case PartitionMapping<Object, Object> keying when !seesPartition(step) ->
+          Stream.of(keying.f());
+      default -> Stream.of(step);
+    };
+  }
+
   /**
    * Returns the step that pairs the elements of a join with their keys, and appends a summary of
    * the {@link KeyTypes}. It has no class of its own, so that workers that know no summaries can

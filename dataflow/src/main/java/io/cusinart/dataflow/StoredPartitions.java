@@ -5,10 +5,15 @@ import io.cusinart.api.Parts;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Shared;
 import io.cusinart.api.SharedResult;
+import io.cusinart.api.Stages;
 import io.cusinart.api.TaskHandle;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -30,6 +35,43 @@ final class StoredPartitions implements AutoCloseable {
   /** Returns the part with this index of each result. */
   <E> List<Shared<Iterable<E>>> parts(int index) {
     return results.stream().map(each -> each.<E>part(index)).toList();
+  }
+
+  /**
+   * Returns the encoded size of all results. If a task does not complete, returns {@link
+   * Merge#UNKNOWN_BYTES} at once, and leaves the failure to the readers. Blocks.
+   */
+  double awaitBytes() {
+    var failure = new CompletableFuture<Double>();
+    var sizes = new ArrayList<CompletionStage<Double>>();
+    for (SharedResult<?> each : results) {
+      sizes.add(each.task().outcome().thenApply(outcome -> bytesOf(outcome, failure)));
+    }
+    // A stage that is derived from a task's lets a waiting parent give up its thread.
+    return sizes.stream()
+        .mapToDouble(each -> Stages.join(each.applyToEither(failure, bytes -> bytes)))
+        .sum();
+  }
+
+  private static double bytesOf(Outcome<Long> outcome, CompletableFuture<Double> failure) {
+    if (outcome instanceof Outcome.Completed<Long> completed) {
+      return completed.value();
+    }
+    failure.complete(Merge.UNKNOWN_BYTES);
+    return Merge.UNKNOWN_BYTES;
+  }
+
+  /** Returns the first part of each result, in this many groups of consecutive ones. */
+  List<PartitionReaders.Fetched<Object, Object, Object>> inGroups(int count) {
+    List<Shared<Iterable<Map.Entry<Object, Object>>>> parts = parts(0);
+    var groups = new ArrayList<PartitionReaders.Fetched<Object, Object, Object>>();
+    int from = 0;
+    for (int size : Layout.of(parts.size()).withMaxPacks(count).packs()) {
+      groups.add(
+          new PartitionReaders.Fetched<>(List.copyOf(parts.subList(from, from + size)), List.of()));
+      from += size;
+    }
+    return groups;
   }
 
   /**

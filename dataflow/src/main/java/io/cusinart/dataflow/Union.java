@@ -19,6 +19,7 @@ final class Union implements Plan.Input {
   private final List<Plan> members;
   private final Extent declared;
   private final Extent tuned;
+  private final double maxElements;
   private final List<Shuffle> shuffles;
   private final Optional<CallSite> missingInput;
 
@@ -27,6 +28,7 @@ final class Union implements Plan.Input {
     this.members = Stream.concat(membersOf(first), membersOf(second)).toList();
     this.declared = first.input().declared().plus(second.input().declared());
     this.tuned = first.input().tuned().plus(second.input().tuned());
+    this.maxElements = first.maxElements() + second.maxElements();
     this.shuffles =
         Stream.of(first, second).flatMap(each -> each.input().shuffles().stream()).toList();
     this.missingInput = first.input().missingInput().or(second.input()::missingInput);
@@ -50,6 +52,11 @@ final class Union implements Plan.Input {
   @Override
   public Extent tuned() {
     return tuned;
+  }
+
+  @Override
+  public double maxElements() {
+    return maxElements;
   }
 
   @Override

@@ -11,8 +11,10 @@ import io.cusinart.api.internal.TunableReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class PlannerTest {
@@ -20,7 +22,24 @@ final class PlannerTest {
   private static final CallSite SITE = new CallSite("test", "Test.java:1");
 
   private static Plan listed(int partitions) {
-    return Plan.ofCollection(List.of(), partitions, SITE);
+    return Plan.ofSources(nCopies(partitions, List.of()), new PartitionReaders.OfList<>(), SITE);
+  }
+
+  private static Plan collection(int elements) {
+    return Plan.ofCollection(nCopies(elements, 0), 8, SITE);
+  }
+
+  private static Plan expanded(Plan plan) {
+    return plan.then(new Steps.FlatMapping<Object, Object>(Stream::of), SITE);
+  }
+
+  private static Plan twoShuffles(Plan plan) {
+    return after(after(plan).distinct()).distinct();
+  }
+
+  private static Optional<Merge> lastMergeOf(Plan plan, int threads) {
+    var planner = new Planner(plan, HIDDEN, threads, () -> true);
+    return planner.mergeOf(planner.shuffles().getLast());
   }
 
   private static Plan files(int packs, int filesEach, int maxPieces) {
@@ -82,6 +101,51 @@ final class PlannerTest {
     assertThat(tasksOf(after(many).repartition(200), 4, true)).containsExactly("32x200");
     assertThat(tasksOf(after(many).distinct(), 4, false)).containsExactly("10016x24");
     assertThat(tasksOf(after(listed(5_000)).distinct(), 1_000, true)).containsExactly("5000x50");
+  }
+
+  @Test
+  void aCollectionGetsReducersForItsElementsUnlessTheyMayMultiply() {
+    assertThat(tasksOf(twoShuffles(collection(20_000)), 1_024, true))
+        .containsExactly("8x78", "78x78");
+    assertThat(tasksOf(twoShuffles(collection(1)), 64, true)).containsExactly("8x64", "64x64");
+    assertThat(tasksOf(after(collection(300_000)).distinct(), 1_024, true))
+        .containsExactly("8x1024");
+    for (Plan unknown : List.of(expanded(collection(1)), seen(collection(1)), listed(8))) {
+      assertThat(tasksOf(after(unknown).distinct(), 6_400, true)).containsExactly("8x6400");
+    }
+  }
+
+  @Test
+  void onlyHiddenShufflesAfterManyTunedReducersAreMerged() {
+    assertThat(lastMergeOf(twoShuffles(listed(8)), 65)).contains(new Merge(65, 65));
+    assertThat(lastMergeOf(twoShuffles(listed(8)), 64)).isEmpty();
+    assertThat(lastMergeOf(twoShuffles(listed(200)), 200)).isEmpty();
+    assertThat(lastMergeOf(seen(twoShuffles(listed(8))), 1_024)).isEmpty();
+    assertThat(lastMergeOf(after(after(listed(8)).distinct()).repartition(9), 1_024)).isEmpty();
+  }
+
+  @Test
+  void mergersAndTheirReducersFollowTheData() {
+    var merge = new Merge(6_400, 6_400);
+
+    assertThat(merge.doublesReducers()).isTrue();
+    assertThat(new Merge(900, 900).doublesReducers()).isFalse();
+    assertThat(merge.savesParts(1e6)).isTrue();
+    assertThat(merge.savesParts(1e7)).isFalse();
+    assertThat(merge.mergersOf(6_400, 0)).isOne();
+    assertThat(merge.mergersOf(6_400, 1e7)).isEqualTo(10);
+    assertThat(merge.mergersOf(3_200, Merge.UNKNOWN_BYTES)).isEqualTo(250);
+    assertThat(merge.reducersOf(1, 100)).isEqualTo(64);
+    assertThat(merge.reducersOf(10, 1e7)).isEqualTo(6_400);
+    assertThat(merge.reducersOf(500, Merge.UNKNOWN_BYTES)).isEqualTo(500);
+  }
+
+  @Test
+  void aSourceThatIsReadLaterIsNoticed() {
+    var planner = new Planner(join(twoShuffles(listed(8)), listed(8)), HIDDEN, 1_024, () -> true);
+
+    assertThat(planner.shuffles().stream().map(planner::hasSourcesAfter))
+        .containsExactly(true, true, false);
   }
 
   @Test
