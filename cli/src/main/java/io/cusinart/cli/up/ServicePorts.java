@@ -2,6 +2,7 @@ package io.cusinart.cli.up;
 
 import com.typesafe.config.Config;
 import io.cusinart.core.internal.plugins.PluginCatalog;
+import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.ProcessFailure;
 import java.nio.file.Path;
@@ -77,7 +78,7 @@ public final class ServicePorts implements NodeCommandFactory {
   }
 
   private int portOf(NodeSpec spec, String key) {
-    boolean isDefault = config.getValue(key).origin().description().contains("reference.conf");
+    boolean isDefault = ReferenceConf.isDefault(config, key);
     if (!isDefault && config.getInt(key) != 0) {
       return config.getInt(key) + Integer.parseInt(spec.name().substring("node-".length())) - 1;
     }

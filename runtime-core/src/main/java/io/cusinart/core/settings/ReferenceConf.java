@@ -46,6 +46,11 @@ public final class ReferenceConf {
         : parse(root);
   }
 
+  /** Returns whether a setting has its value from a {@code reference.conf}, so that it is unset. */
+  public static boolean isDefault(Config config, String key) {
+    return config.getValue(key).origin().description().contains("reference.conf");
+  }
+
   private static Config parse(String root) {
     try {
       Config all = ConfigFactory.empty();

@@ -5,8 +5,8 @@ import com.typesafe.config.Config;
 /**
  * Limits for the unfinished tasks of an engine. Immutable.
  *
- * @param maxInFlight the number of tasks; each input of a map counts. 0 for a limit that starts at
- *     12,000 and grows with the cluster
+ * @param maxInFlight the number of tasks; each input of a map counts. 0 for the default, which
+ *     starts at 12,000 and grows with the cluster
  * @param maxInFlightBytes the total encoded size of the tasks; 0 for a quarter of the maximum heap
  *     size, but at most 256 MiB
  * @param hedgeBudget the number of hedged attempts per submitted task, 0 to 1
@@ -14,6 +14,7 @@ import com.typesafe.config.Config;
 public record SubmissionSettings(int maxInFlight, long maxInFlightBytes, double hedgeBudget) {
 
   private static final int MIN_DEFAULT_TASKS = 12_000;
+  private static final int MAX_TASKS = 10_000_000;
   private static final long MAX_DEFAULT_BYTES = 256L << 20;
 
   /**
@@ -22,7 +23,7 @@ public record SubmissionSettings(int maxInFlight, long maxInFlightBytes, double 
    * @throws IllegalArgumentException if a value is out of range
    */
   public SubmissionSettings {
-    SettingValidation.between("cusinart.execution.max-in-flight", maxInFlight, 0, 10_000_000);
+    SettingValidation.between("cusinart.execution.max-in-flight", maxInFlight, 0, MAX_TASKS);
     SettingValidation.between(
         "cusinart.execution.max-in-flight-bytes", maxInFlightBytes, 0, 1L << 40);
     if (!(hedgeBudget >= 0 && hedgeBudget <= 1)) {
@@ -32,8 +33,11 @@ public record SubmissionSettings(int maxInFlight, long maxInFlightBytes, double 
   }
 
   static SubmissionSettings from(Config config) {
+    int tasks = config.getInt("max-in-flight");
+    SettingValidation.between("cusinart.execution.max-in-flight", tasks, 1, MAX_TASKS);
+    boolean unset = tasks == MIN_DEFAULT_TASKS && ReferenceConf.isDefault(config, "max-in-flight");
     return new SubmissionSettings(
-        config.getInt("max-in-flight"),
+        unset ? 0 : tasks,
         config.getBytes("max-in-flight-bytes"),
         config.getDouble("hedge-budget"));
   }

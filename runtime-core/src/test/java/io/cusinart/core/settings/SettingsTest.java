@@ -152,8 +152,8 @@ final class SettingsTest {
           execution.queue-bound | 1000001 | cusinart.execution.queue-bound must be 1 to 1000000 but is 1000001
           execution.cancel-grace | 0 s | cusinart.execution.cancel-grace must be positive but is PT0S
           execution.drain-timeout | 0 s | cusinart.execution.drain-timeout must be positive but is PT0S
-          execution.max-in-flight | -1 | cusinart.execution.max-in-flight must be 0 to 10000000 but is -1
-          execution.max-in-flight | 10000001 | cusinart.execution.max-in-flight must be 0 to 10000000 but is 10000001
+          execution.max-in-flight | 0 | cusinart.execution.max-in-flight must be 1 to 10000000 but is 0
+          execution.max-in-flight | 10000001 | cusinart.execution.max-in-flight must be 1 to 10000000 but is 10000001
           execution.max-in-flight-bytes | 2 TiB | cusinart.execution.max-in-flight-bytes must be 0 to 1099511627776 but is 2199023255552
           execution.hedge-budget | -0.1 | cusinart.execution.hedge-budget must be 0 to 1 but is -0.1
           execution.hedge-budget | 1.1 | cusinart.execution.hedge-budget must be 0 to 1 but is 1.1

@@ -3,6 +3,7 @@ package io.cusinart.log.internal.client;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.core.settings.HostName;
+import io.cusinart.core.settings.ReferenceConf;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -51,7 +52,7 @@ public record LogServiceSettings(
   public static LogServiceSettings from(Config config, Optional<InetSocketAddress> probes) {
     LogServiceSettings settings = from(config);
     String key = SECTION + ".port";
-    boolean isDefault = config.getValue(key).origin().description().contains("reference.conf");
+    boolean isDefault = ReferenceConf.isDefault(config, key);
     return isDefault && probes.filter(settings::collidesWith).isPresent()
         ? from(config.withValue(key, ConfigValueFactory.fromAnyRef(settings.port() + 1)))
         : settings;
