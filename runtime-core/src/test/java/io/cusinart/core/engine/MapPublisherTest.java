@@ -104,7 +104,7 @@ final class MapPublisherTest extends MapPublisherFixture {
             OPEN,
             () -> 0)
         .subscribe(recorder);
-    recorder.demanded = 2 * MAX_IN_FLIGHT;
+    recorder.demanded = 2L * MAX_IN_FLIGHT;
     recorder.subscription().request(Long.MAX_VALUE);
 
     int whole = MAX_IN_FLIGHT / 1_000 * 1_000;
