@@ -100,6 +100,7 @@ record NodeSetup(
         new RejoinState(
             settings,
             NodeDependencies.of(live, identity, configured, hooks, budget, stateMachines));
+    ConnectionGrowth.enable(state, config);
     var _ = extensions.readyAfter().thenRun(state.diagnostics()::onServicesStarted);
     live.onChange(kernel -> kernel.cluster().size(), _ -> state.membership().update());
     live.onChange(

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,7 +19,7 @@ import java.util.function.LongSupplier;
  */
 public final class PendingHandshakes<C> {
 
-  private final int max;
+  private final IntSupplier max;
   private final LongSupplier nanos;
   private final Consumer<C> close;
   private final Map<C, Long> sinceNanos = new LinkedHashMap<>();
@@ -29,10 +30,15 @@ public final class PendingHandshakes<C> {
    * @param close closes a connection; called on the thread that adds another one
    */
   public PendingHandshakes(int max, Consumer<C> close) {
+    this(() -> max, close);
+  }
+
+  /** Creates a limit that may change. After it has fallen, each arrival closes one connection. */
+  public PendingHandshakes(IntSupplier max, Consumer<C> close) {
     this(max, System::nanoTime, close);
   }
 
-  PendingHandshakes(int max, LongSupplier nanos, Consumer<C> close) {
+  PendingHandshakes(IntSupplier max, LongSupplier nanos, Consumer<C> close) {
     this.max = max;
     this.nanos = nanos;
     this.close = close;
@@ -43,7 +49,7 @@ public final class PendingHandshakes<C> {
     C oldestConnection = null;
     synchronized (sinceNanos) {
       sinceNanos.put(connection, nanos.getAsLong());
-      if (sinceNanos.size() > max) {
+      if (sinceNanos.size() > max.getAsInt()) {
         Iterator<C> oldest = sinceNanos.keySet().iterator();
         oldestConnection = oldest.next();
         oldest.remove();

@@ -3,7 +3,6 @@ package io.cusinart.core.transport;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The open connections of a node, in both directions. Thread-safe. */
@@ -24,11 +23,11 @@ final class ConnectionRegistry implements Connection.Owner {
    * Creates an empty registry.
    *
    * @param handlers the handlers of the streams that peers open
-   * @param maxAccepted returns the maximum number of inbound connections
+   * @param limits the limits on inbound connections
    */
-  ConnectionRegistry(StreamHandlerRegistry handlers, IntSupplier maxAccepted) {
+  ConnectionRegistry(StreamHandlerRegistry handlers, ConnectionLimits limits) {
     this.handlers = handlers;
-    this.inbound = new InboundConnections(maxAccepted);
+    this.inbound = new InboundConnections(limits);
   }
 
   @Override

@@ -6,13 +6,12 @@ import io.cusinart.core.security.RateLimitedLog;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections opened by peers. Limits those whose TLS handshake is pending to {@value
- * #MAX_PENDING_HANDSHAKES}, and the others to {@code cusinart.transport.max-accepted}. Thread-safe.
+ * The connections opened by peers. Keeps those whose TLS handshake is pending, and the others,
+ * within the {@link ConnectionLimits}. Thread-safe.
  */
 final class InboundConnections {
 
@@ -22,21 +21,15 @@ final class InboundConnections {
    */
   static final int MAX_GOODBYES = 100;
 
-  /**
-   * Number of nodes that can connect at the same moment; others try again. A handshake costs about
-   * 20 KiB.
-   */
-  static final int MAX_PENDING_HANDSHAKES = 128;
-
-  private final IntSupplier maxAccepted;
+  private final ConnectionLimits limits;
   private final Set<Connection> accepted = ConcurrentHashMap.newKeySet();
-  private final PendingHandshakes<Connection> pendingHandshakes =
-      new PendingHandshakes<>(MAX_PENDING_HANDSHAKES, this::abort);
+  private final PendingHandshakes<Connection> pendingHandshakes;
   private final RateLimitedLog faultLog =
       new RateLimitedLog(LoggerFactory.getLogger(AuditLog.LOGGER));
 
-  InboundConnections(IntSupplier maxAccepted) {
-    this.maxAccepted = maxAccepted;
+  InboundConnections(ConnectionLimits limits) {
+    this.limits = limits;
+    this.pendingHandshakes = new PendingHandshakes<>(limits::maxPendingHandshakes, this::abort);
   }
 
   /** Adds a new connection whose peer is not yet known. Called on its event loop. */
@@ -56,7 +49,7 @@ final class InboundConnections {
   private void onHandshakeDone(Connection connection, @Nullable Throwable failed) {
     pendingHandshakes.left(connection);
     if (failed == null && accepted.add(connection)) {
-      int beyond = accepted.size() - maxAccepted.getAsInt();
+      int beyond = accepted.size() - limits.maxAccepted();
       if (beyond > 0) {
         refuse(connection, beyond > MAX_GOODBYES);
       }
@@ -68,7 +61,7 @@ final class InboundConnections {
         String.format(
             Locale.ROOT,
             "too many connections: %d are allowed (cusinart.transport.max-accepted)",
-            maxAccepted.getAsInt());
+            limits.maxAccepted());
     reportFault("Connection with %s closed: %s".formatted(connection.peer(), why));
     if (silently) {
       connection.closeSilently();

@@ -20,9 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +57,8 @@ public final class StreamManager implements AutoCloseable {
   private final EventLoopGroup group;
   private final AuditLog audit = new AuditLog();
   private final StreamHandlerRegistry handlers = new StreamHandlerRegistry(audit);
-  private final ConnectionRegistry connections =
-      new ConnectionRegistry(handlers, () -> settings().maxAccepted());
+  private final ConnectionLimits limits = new ConnectionLimits(() -> settings().maxAccepted());
+  private final ConnectionRegistry connections = new ConnectionRegistry(handlers, limits);
   private volatile TransportSettings settings;
   private final @Nullable ServerBinding listening;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -301,13 +304,28 @@ public final class StreamManager implements AutoCloseable {
   }
 
   /**
+   * Lets the limits on inbound connections grow with the number of workers and clients.
+   *
+   * @param isDefault tests if nobody has set {@code cusinart.transport.max-accepted}
+   * @param descriptors supplies the limit of file descriptors, which is not positive if unknown
+   */
+  public void growLimits(IntSupplier members, BooleanSupplier isDefault, LongSupplier descriptors) {
+    limits.follow(new ConnectionLimits.Growth(members, isDefault, descriptors));
+  }
+
+  /** Returns the number of inbound connections that are allowed now. */
+  public int maxAccepted() {
+    return limits.maxAccepted();
+  }
+
+  /**
    * Starts to accept reverse connections, and to relay connections to the members. Called once.
    *
    * @param isThin tests if an incarnation is that of a thin client
    */
   public void useMembership(Membership membership, LongPredicate isThin) {
     LongPredicate thin = isThin.or(parts.reverse()::reaches);
-    var relay = new RelayService(parts, membership, thin, () -> settings().maxAccepted());
+    var relay = new RelayService(parts, membership, thin, limits::maxAccepted);
     var _ = membership.onChange(relay::onMembership);
     var _ = registerHandler(RelayService.MAGIC, relay);
     var _ = registerHandler(ReverseConnections.MAGIC, parts.reverse());

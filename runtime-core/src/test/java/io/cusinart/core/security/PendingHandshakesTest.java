@@ -15,7 +15,7 @@ final class PendingHandshakesTest {
   private final AtomicLong clock = new AtomicLong(-50);
   private final List<String> closed = new ArrayList<>();
   private final PendingHandshakes<String> handshakes =
-      new PendingHandshakes<>(2, clock::get, closed::add);
+      new PendingHandshakes<>(() -> 2, clock::get, closed::add);
 
   @Test
   void oldestHandshakeIsClosedWhenThereIsOneTooMany() {

@@ -85,6 +85,20 @@ final class StreamManagerTest extends EchoStreamFixture {
     resultOf(open(third, server.address(), new RecordingListener()));
   }
 
+  @Test
+  void limitThatHasGrownWithTheMembersAdmitsMoreAndStillRefuses() {
+    var server = serverWithTwoConnections();
+    server.growLimits(() -> 1, () -> true, () -> 12);
+    for (int i = 0; i < 3; i++) {
+      resultOf(open(resources.node(Peers.pool()), server.address(), new RecordingListener()));
+    }
+
+    Peers.assertFailsWith(
+        open(resources.node(Peers.pool()), server.address(), new RecordingListener()),
+        Kind.UNREACHABLE,
+        "too many connections: 3 are allowed (cusinart.transport.max-accepted)");
+  }
+
   // Turns red when goodbyes are unlimited: each keeps its socket open for half a second.
   @Test
   void floodOfSurplusConnectionsIsClosedWithoutGoodbyes() throws Exception {

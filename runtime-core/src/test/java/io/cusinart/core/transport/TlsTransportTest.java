@@ -420,13 +420,13 @@ final class TlsTransportTest {
     int beyond = 20;
     List<Peers.RawPeer> silent = new ArrayList<>();
     try {
-      for (int i = 0; i < InboundConnections.MAX_PENDING_HANDSHAKES + beyond; i++) {
+      for (int i = 0; i < ConnectionLimits.MIN_PENDING_HANDSHAKES + beyond; i++) {
         silent.add(new Peers.RawPeer(new Socket(server.address().getAddress(), port())));
       }
       for (Peers.RawPeer oldest : silent.subList(0, beyond)) {
         oldest.expectEnd();
       }
-      await().until(() -> server.connectionCount() == InboundConnections.MAX_PENDING_HANDSHAKES);
+      await().until(() -> server.connectionCount() == ConnectionLimits.MIN_PENDING_HANDSHAKES);
       assertEchoes(resultOf(open(client("client"), "server")));
     } finally {
       silent.forEach(Peers.RawPeer::close);

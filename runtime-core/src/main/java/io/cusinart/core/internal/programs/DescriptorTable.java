@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Counts the file descriptors of this process, even if none is free. Not thread-safe. */
-final class DescriptorTable {
+public final class DescriptorTable {
   private static final File FOLDER = new File("/proc/self/fd");
 
   /** The pause for each descriptor between two counts that have to list them all. */
@@ -24,7 +24,7 @@ final class DescriptorTable {
   private long listedNanos = System.nanoTime();
 
   /** Returns the limit, which is not positive if it is unknown. */
-  long limit() {
+  public long limit() {
     return system.map(UnixOperatingSystemMXBean::getMaxFileDescriptorCount).orElse(0L);
   }
 
