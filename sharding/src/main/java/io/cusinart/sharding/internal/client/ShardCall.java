@@ -106,7 +106,10 @@ final class ShardCall {
     } else if (target == RaftMember.NOBODY) {
       retryAfterPause();
     } else {
-      send(new Attempt(target), Duration.ofNanos(Math.min(attemptNanos, remaining)));
+      // A second attempt discards the reply to the first, and only helps to find another leader.
+      boolean watched = router.isFollowedHere(request.shard(), target);
+      long nanos = watched ? remaining : Math.min(attemptNanos, remaining);
+      send(new Attempt(target), Duration.ofNanos(nanos));
     }
   }
 

@@ -126,6 +126,11 @@ public final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> 
     return hint != null && hint.term == row.term() ? hint.member : row.leader();
   }
 
+  /** Returns whether a replica on this node follows a member, and so will learn of a successor. */
+  boolean isFollowedHere(int shard, long member) {
+    return replicas.statusOf(shard).leader() == member;
+  }
+
   /** Returns the commit index in the latest message from a shard's leader; 0 before the first. */
   public long leaderCommitOf(int shard) {
     return leaderCommits.get(shard);
