@@ -21,6 +21,7 @@ final class ElectionTimer {
   private final int electionMillis;
   private long started;
   private long timeout;
+  private boolean awaitsVotes;
   private long shortUntil = Long.MIN_VALUE;
   private long latestVote;
   private long durableVote;
@@ -36,11 +37,15 @@ final class ElectionTimer {
   }
 
   void waitForVotes(boolean preVote) {
+    if (awaitsVotes) {
+      state.backoff.onElectionTimeout(state.now);
+    }
     int millis =
         state.now < shortUntil
             ? random.nextInt(MIN_RETRY_MILLIS, MAX_RETRY_MILLIS)
             : electionMillis / 6 + random.nextInt(electionMillis / 3 + 1);
-    restart(preVote ? millis : VOTE_FACTOR * millis);
+    restart(preVote ? millis : VOTE_FACTOR * millis * state.backoff.voteFactor(state.now));
+    awaitsVotes = !preVote;
   }
 
   /** Expires at once, or after the first member has had its tries. */
@@ -52,6 +57,7 @@ final class ElectionTimer {
   private void restart(long millis) {
     started = state.now;
     timeout = millis;
+    awaitsVotes = false;
   }
 
   /**

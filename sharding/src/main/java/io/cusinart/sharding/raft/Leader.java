@@ -201,8 +201,13 @@ final class Leader {
 
   /** Steps down without a majority (thesis 6.2), and sends heartbeats. */
   void tick() {
-    long contact = majorityOf(FollowerProgress::lastContact, state.now);
-    if (contact + state.settings.electionMillis() < state.now) {
+    long silence = state.now - majorityOf(FollowerProgress::lastContact, state.now);
+    long timeout = state.settings.electionMillis();
+    boolean expired = silence > timeout * state.backoff.quorumFactor(state.now);
+    if (silence > timeout) {
+      state.backoff.onSlowMajority(state.now);
+    }
+    if (expired) {
       stepDown.run();
     } else if (state.now >= nextHeartbeat) {
       nextHeartbeat = nextHeartbeatTime();

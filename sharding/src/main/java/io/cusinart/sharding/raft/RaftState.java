@@ -12,6 +12,7 @@ final class RaftState {
   final RaftHost host;
   final RaftSettings settings;
   final RaftLog log;
+  final ElectionBackoff backoff = new ElectionBackoff();
 
   long now;
   long currentTerm;
