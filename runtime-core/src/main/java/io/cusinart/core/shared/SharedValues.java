@@ -47,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  * when the owner leaves, and fetch them again if it rejoins.
  */
 public final class SharedValues implements SharedHandle.Store {
-  private static final int CHUNK_BYTES = 512 * 1_024;
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(30);
 
   /** Size with which the smallest values count, for the bookkeeping that each of them needs. */
@@ -58,7 +57,7 @@ public final class SharedValues implements SharedHandle.Store {
    *
    * @param origin the program and the task that have shared it; {@link Origin#NONE} if no task has
    */
-  private record Owned(Payload encoded, Set<PeerId> readers, Origin origin) {
+  private record Owned(Payload encoded, Set<PeerId> readers, RelayTree relays, Origin origin) {
     boolean isOfProgram(long program) {
       TaskId task = origin.parent();
       return task != null && origin.programOf(task) == program;
@@ -87,6 +86,7 @@ public final class SharedValues implements SharedHandle.Store {
   private final Membership membership;
   private final UserObjectCodec codec;
   private final PeerClient<SharedMessage, SharedMessage> client;
+  private final RelayedCopies copies;
   private final ValueFetcher fetcher;
   private volatile @Nullable BiFunction<Payload, UserObjectCodec, Shared<?>> host;
   private Set<PeerId> members = Set.of();
@@ -96,8 +96,9 @@ public final class SharedValues implements SharedHandle.Store {
     this.self = kernel.membership().now().self().id().value();
     this.membership = kernel.membership();
     this.codec = codec;
+    this.copies = new RelayedCopies(kernel.scheduler(), Runtime.getRuntime().maxMemory() / 32);
     this.client = kernel.peers().register(SharedMessage.PROTOCOL, this::onRequest);
-    this.fetcher = new ValueFetcher(kernel, client, maxValueBytes);
+    this.fetcher = new ValueFetcher(kernel, client, copies, maxValueBytes);
     var _ = kernel.membership().onChange(this::onMembership);
     codec.useStore(this);
   }
@@ -139,7 +140,7 @@ public final class SharedValues implements SharedHandle.Store {
   private <T> SharedHandle<T> shareEncoded(
       Payload encoded, SharedHandle.Store store, Origin origin) {
     long id = ThreadLocalRandom.current().nextLong();
-    owned.put(id, new Owned(encoded, ConcurrentHashMap.newKeySet(), origin));
+    owned.put(id, new Owned(encoded, ConcurrentHashMap.newKeySet(), new RelayTree(), origin));
     ownedBytes.addAndGet(sizeOf(encoded));
     return new SharedHandle<>(self, id, store, () -> release(id));
   }
@@ -355,6 +356,7 @@ public final class SharedValues implements SharedHandle.Store {
   private CompletionStage<SharedMessage> onRequest(PeerId from, SharedMessage request) {
     if (request.release()) {
       cache.remove(request.id());
+      copies.remove(request.id());
       releaseFor(from.incarnation(), request.id());
       return CompletableFuture.completedStage(request);
     }
@@ -367,14 +369,21 @@ public final class SharedValues implements SharedHandle.Store {
               return present;
             });
     if (value == null) {
-      return CompletableFuture.failedStage(closed());
+      return copies.answer(request).thenApply(chunk -> chunk.orElseThrow(this::closed));
     }
     Payload all = value.encoded();
-    int start = Math.min(request.position(), all.size());
-    var chunk =
-        new Payload(all.array(), all.offset() + start, Math.min(CHUNK_BYTES, all.size() - start));
+    long relay =
+        request.relayable() && all.size() > RelayTree.MAX_DIRECT_BYTES
+            ? value.relays().relayFor(from.incarnation(), request.relay(), trustedWorkers())
+            : RelayTree.NONE;
     return CompletableFuture.completedStage(
-        new SharedMessage(request.id(), false, all.size(), chunk));
+        relay == RelayTree.NONE ? request.chunkOf(all, all.size()) : request.redirectTo(relay));
+  }
+
+  private Set<Long> trustedWorkers() {
+    return membership.now().trustedOthers().stream()
+        .map(PeerId::incarnation)
+        .collect(Collectors.toSet());
   }
 
   private synchronized void onMembership(MembershipView view) {
@@ -386,7 +395,11 @@ public final class SharedValues implements SharedHandle.Store {
     for (PeerId member : members) {
       if (!now.contains(member)) {
         cache.removeAllOf(member.id().value());
-        owned.values().forEach(value -> value.readers().remove(member));
+        copies.removeAllOf(member.id().value());
+        for (Owned value : owned.values()) {
+          value.readers().remove(member);
+          value.relays().remove(member.incarnation());
+        }
       }
     }
     members = now;
