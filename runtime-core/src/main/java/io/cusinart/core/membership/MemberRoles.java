@@ -41,6 +41,9 @@ public final class MemberRoles {
   /** Role of members that know the header with the job and the input of a task. */
   public static final String JOB_INPUTS = "cusinart-job-inputs";
 
+  /** Role of members that can decode a copy of a computation from a shared value for each task. */
+  public static final String SHARED_COMPUTATIONS = "cusinart-shared-computations";
+
   /** Role of members that support the second version of replicated state. */
   public static final String STATE_2 = "cusinart-state-2";
 

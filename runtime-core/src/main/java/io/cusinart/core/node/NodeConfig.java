@@ -111,6 +111,7 @@ final class NodeConfig {
     roles.add(MemberRoles.UTC_RESULTS);
     roles.add(MemberRoles.ISOLATION);
     roles.add(MemberRoles.JOB_INPUTS);
+    roles.add(MemberRoles.SHARED_COMPUTATIONS);
     if (settings.kernel().transport().enabled()) {
       roles.add(MemberRoles.HEALTH_CALLS);
       roles.add(profile(settings).toRole());
