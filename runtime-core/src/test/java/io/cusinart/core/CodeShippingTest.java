@@ -12,11 +12,8 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Shared;
 import io.cusinart.api.Stages;
 import io.cusinart.api.Target;
-import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.internal.programs.WorkerSupport;
 import io.cusinart.core.node.Extensions;
-import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -206,7 +203,9 @@ public final class CodeShippingTest {
           outcomes.filter(each -> !each.isCompleted()).toList().getFirst().outcome().receipt();
     }
 
-    Replay replay = Replay.of(Files.write(directory.resolve("task"), fetch(receipt)));
+    Replay replay =
+        Replay.of(
+            Files.write(directory.resolve("task"), FailedTasks.fetch(cluster, receipt.task())));
 
     assertThat(replay.task()).isEqualTo(receipt.task());
     assertThat(replay.failure()).contains("java.lang.IllegalStateException: table 777");
@@ -216,22 +215,5 @@ public final class CodeShippingTest {
     assertThatThrownBy(replay::run)
         .isInstanceOf(RuntimeFailure.Invalid.class)
         .hasMessageContaining("app.App");
-  }
-
-  private static byte[] fetch(Receipt receipt) {
-    String request =
-        CommandJson.write(new ReplayCommands.Fetch(receipt.task().toString(), null, 0));
-    for (Cusinart node : cluster.nodes()) {
-      try (var worker = OperatorClient.of(node.self().address(), NodeSettings.defaults())) {
-        var chunk =
-            CommandJson.read(
-                worker.query(ReplayCommands.SERVICE, ReplayCommands.FETCH, request, PATIENCE),
-                ReplayCommands.Chunk.class);
-        if (chunk.found()) {
-          return chunk.bytes();
-        }
-      }
-    }
-    throw new AssertionError("no worker has " + receipt.task());
   }
 }

@@ -75,8 +75,18 @@ final class ResultSubmitter {
   <I, O> List<SharedResult<O>> submitAll(
       DistributedComputation<I, O> computation, List<? extends I> inputs, JobOptions options) {
     requireSupported(options.tasks());
+    try (SentComputation sent =
+        engine.encoder.encodeForCopies(SharingComputation.of(computation), inputs.size())) {
+      return submitAll(computation, sent.payload(), inputs, options);
+    }
+  }
+
+  private <I, O> List<SharedResult<O>> submitAll(
+      DistributedComputation<I, O> computation,
+      Payload encoded,
+      List<? extends I> inputs,
+      JobOptions options) {
     SharingComputation<I> sharing = SharingComputation.of(computation);
-    Payload encoded = engine.encoder.encodeComputation(sharing);
     Origin origin = captureOrigin(computation);
     var group = new TaskGroup(TaskGroup.Kind.MAP);
     var job = new SharedJob(engine.services().reporter(), computation, inputs.size(), options);

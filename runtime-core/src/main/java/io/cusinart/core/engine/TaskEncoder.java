@@ -104,6 +104,12 @@ record TaskEncoder(Submitters submitters, int maxBytes, Supplier<JobServices> se
     return encoded;
   }
 
+  /** Encodes a computation of which each of these tasks gets its own copy. */
+  SentComputation encodeForCopies(DistributedComputation<?, ?> computation, int tasks) {
+    return SentComputation.of(
+        encodeComputation(computation), tasks, submitters.codecsOf(BodyThreads.caller()), services);
+  }
+
   <I> EncodedTask encode(DistributedComputation<I, ?> computation, I input, Options options) {
     return encode(computation, encodeComputation(computation, false), input, options);
   }

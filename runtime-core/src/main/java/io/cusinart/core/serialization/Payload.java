@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.cusinart.core.internal.handles.Captures;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.stream.LongStream;
 
 /**
  * The encoded bytes of a user's value, as a component of a {@link WireMessage}. Written as a CBOR
@@ -63,6 +64,12 @@ public final class Payload {
   /** Returns a payload with the same bytes and these handles. */
   public Payload withCaptures(Captures other) {
     return captures.equals(other) ? this : new Payload(array, offset, size, classes, other);
+  }
+
+  /** Returns a payload with the same bytes that also needs the classes of another one. */
+  Payload withClassesOf(Payload other) {
+    long[] both = LongStream.concat(Arrays.stream(classes), Arrays.stream(other.classes)).toArray();
+    return new Payload(array, offset, size, both, captures);
   }
 
   /**

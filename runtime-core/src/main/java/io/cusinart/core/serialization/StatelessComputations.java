@@ -83,6 +83,15 @@ public final class StatelessComputations {
     return fresh;
   }
 
+  /**
+   * Returns what stands for an encoded computation whose bytes are shared. Each call of {@link
+   * #decode} creates a new copy from it.
+   */
+  public Payload encodeHandle(SharedHandle<byte[]> bytes, Payload computation) {
+    Payload own = codec.pack(new SharedComputation(bytes));
+    return own.withClassesOf(computation).withCaptures(computation.captures().and(own.captures()));
+  }
+
   /** Checks the declared result type, once for each class. */
   private void requireEncodableResult(Object body) {
     CachedClass type = classes.get(body.getClass());
@@ -118,6 +127,9 @@ public final class StatelessComputations {
     if (fresh instanceof SharedHandle<?> shared) {
       // A map sends a handle in place of a large computation.
       return shared.resolve();
+    }
+    if (fresh instanceof SharedComputation(var encoded)) {
+      return codec.decode(new Payload(encoded.get()));
     }
     if (fresh != null && classes.get(fresh.getClass()).stateless && decoded.size() < MAX_CACHED) {
       // The bytes are copied, because the payload may refer to a large message, which would stay in

@@ -17,7 +17,6 @@ import io.cusinart.core.internal.schemas.SchemaRegistry;
 import io.cusinart.core.internal.schemas.UnknownComponent;
 import io.cusinart.core.settings.ProgramClassLoader;
 import io.cusinart.core.settings.SerializationSettings;
-import java.util.Arrays;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -411,11 +409,7 @@ public final class UserObjectCodec {
 
   /** Encodes a handle in place of its value, so that the payload names the classes of both. */
   public Payload packHandle(SharedHandle<?> handle, Payload value) {
-    Payload own = pack(handle);
-    long[] classes =
-        LongStream.concat(Arrays.stream(own.classes()), Arrays.stream(value.classes())).toArray();
-    return new Payload(own.array(), own.offset(), own.size(), classes)
-        .withCaptures(value.captures());
+    return pack(handle).withClassesOf(value).withCaptures(value.captures());
   }
 
   private KryoSession acquireSession() {
