@@ -46,7 +46,11 @@ final class RelayTree {
         earlier.add(each.getKey());
       }
     }
-    return earlier.isEmpty() ? NONE : earlier.get((earlier.size() - 1) / FAN_OUT);
+    if (earlier.isEmpty()) {
+      return NONE;
+    }
+    // The latest worker has the fewest readers, and is the least likely to have dropped its copy.
+    return failed == NONE ? earlier.get((earlier.size() - 1) / FAN_OUT) : earlier.getLast();
   }
 
   /** Forgets a worker that has left the cluster. */

@@ -45,7 +45,14 @@ final class RelayTreeTest {
     assertThat(ask(5)).containsExactly(NONE, 1L, 1L, 1L, 1L);
 
     assertThat(LongStream.of(4, 2, 5, 3).mapToObj(worker -> tree.relayFor(worker, 1, trusted)))
-        .containsExactly(2L, NONE, 2L, 2L);
+        .containsExactly(3L, NONE, 4L, 2L);
+  }
+
+  @Test
+  void aLateWorkerWhoseRelayHasDroppedTheValueReadsFromTheOneBeforeIt() {
+    long dropped = ask(1_000).getLast();
+
+    assertThat(tree.relayFor(1_000, dropped, trusted)).isEqualTo(999);
   }
 
   @Test
