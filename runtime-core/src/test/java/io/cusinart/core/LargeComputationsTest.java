@@ -1,6 +1,7 @@
 package io.cusinart.core;
 
 import static io.cusinart.core.ResultCluster.PATIENCE;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -95,7 +96,7 @@ final class LargeComputationsTest {
             assertThatThrownBy(() -> Stages.join(stage))
                 .isInstanceOf(RuntimeFailure.ComputationFailed.class)
                 .hasMessageContaining("incremented to 1"));
-    byte[] recording = FailedTasks.fetch(cluster.workers, FAILED.get());
+    byte[] recording = FailedTasks.fetch(cluster.workers, requireNonNull(FAILED.get()));
     Path file = Files.write(directory.resolve("task"), recording);
     assertThat(TaskRecording.read(file).computation()).hasSizeLessThan(1_000);
     assertThatThrownBy(Replay.of(file)::run).hasMessage("incremented to 1");

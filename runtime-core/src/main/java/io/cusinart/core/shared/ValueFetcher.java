@@ -83,7 +83,7 @@ record ValueFetcher(
   }
 
   /** Returns the size of the next chunk, given the time that the last one has taken. */
-  static int nextLength(int length, long nanos) {
+  private static int nextLength(int length, long nanos) {
     return Math.clamp(
         length * CHUNK_TIME.toNanos() / Math.max(1, nanos),
         MIN_CHUNK_BYTES,
