@@ -18,6 +18,11 @@ final class RelayTree {
   /** A value up to this size arrives sooner from its owner. */
   static final int MAX_DIRECT_BYTES = 32 * 1_024;
 
+  /**
+   * The owner sends up to this many bytes to all workers together sooner than they pass them on.
+   */
+  private static final int MAX_DIRECT_TOTAL_BYTES = 512 * 1_024;
+
   /** Stands for the owner, or for no relay. */
   static final long NONE = 0;
 
@@ -26,6 +31,11 @@ final class RelayTree {
 
   /** Whether each reader may serve others, in the order of their first requests. */
   private final SequencedMap<Long, Boolean> serving = new LinkedHashMap<>();
+
+  /** Returns whether a value of this size is worth passing on among this many workers. */
+  static boolean paysOff(int bytes, int workers) {
+    return bytes > MAX_DIRECT_BYTES && (long) bytes * workers > MAX_DIRECT_TOTAL_BYTES;
+  }
 
   /**
    * Returns the relay of a worker, or {@link #NONE} if it reads from the owner.

@@ -372,9 +372,10 @@ public final class SharedValues implements SharedHandle.Store {
       return copies.answer(request).thenApply(chunk -> chunk.orElseThrow(this::closed));
     }
     Payload all = value.encoded();
+    Set<Long> workers = request.relayable() ? trustedWorkers() : Set.of();
     long relay =
-        request.relayable() && all.size() > RelayTree.MAX_DIRECT_BYTES
-            ? value.relays().relayFor(from.incarnation(), request.relay(), trustedWorkers())
+        RelayTree.paysOff(all.size(), workers.size())
+            ? value.relays().relayFor(from.incarnation(), request.relay(), workers)
             : RelayTree.NONE;
     return CompletableFuture.completedStage(
         relay == RelayTree.NONE ? request.chunkOf(all, all.size()) : request.redirectTo(relay));

@@ -111,11 +111,11 @@ final class ValueRelayTest {
 
   @Test
   void aSmallValueComesFromItsOwner() {
-    try (var small = owner.values.shareEncoded(noise(RelayTree.MAX_DIRECT_BYTES))) {
+    try (var small = owner.values.shareEncoded(noise(100_000))) {
       workers.forEach(each -> each.values.getEncoded(client.self().id().value(), small.id()));
     }
 
-    assertThat(owner.sentBytes).hasValue(3L * RelayTree.MAX_DIRECT_BYTES);
+    assertThat(owner.sentBytes).hasValue(300_000);
   }
 
   @Test
