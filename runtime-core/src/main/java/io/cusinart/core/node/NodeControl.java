@@ -29,6 +29,14 @@ public interface NodeControl {
     return poolUsage().map(PoolUsage::blockingTasks).orElse(0);
   }
 
+  /**
+   * Returns the share of this node that its running and waiting blocking tasks need, by their
+   * number or their declared memory. It is above 1 if they do not fit, and 0 by default.
+   */
+  default double blockingShare() {
+    return 0;
+  }
+
   /** Returns the health issues of this node, or those that another one has last reported to it. */
   default List<HealthIssue> healthIssuesOf(PeerId node) {
     return List.of();

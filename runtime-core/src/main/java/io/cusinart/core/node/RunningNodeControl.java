@@ -8,6 +8,7 @@ import io.cusinart.core.health.HealthReports;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.PeerId;
 import java.time.Duration;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +43,19 @@ record RunningNodeControl(RejoinState state, Supplier<Incarnation> current, Node
             .filter(each -> each.request().blocking() && each.thread().isPresent())
             .filter(this::mayOutlastDrain)
             .count();
+  }
+
+  @Override
+  public double blockingShare() {
+    DoubleSummaryStatistics bytes =
+        current.get().components().pools().stream()
+            .flatMap(pools -> pools.attempts().stream())
+            .filter(each -> each.request().blocking())
+            .mapToDouble(each -> (double) each.request().memoryBytes())
+            .summaryStatistics();
+    return Math.max(
+        (double) bytes.getCount() / state.live().kernel().execution().blockingThreads(),
+        bytes.getSum() / (double) Runtime.getRuntime().maxMemory());
   }
 
   /** The rule of the cpu pool: a task that is far beyond its prediction may take any time. */
