@@ -12,6 +12,10 @@ rules:
     resources: [statefulsets/scale]
     resourceNames: [cusinart]
     verbs: [get, update]
+  # Shows which pods are pending, so that they do not count towards a majority.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

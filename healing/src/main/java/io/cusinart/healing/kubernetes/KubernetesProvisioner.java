@@ -13,18 +13,24 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.healing.NodeProvisioner;
 import io.cusinart.healing.plan.ProvisionedNode;
+import io.cusinart.healing.plan.ProvisionedNode.Phase;
 import io.cusinart.healing.plan.ProvisionedNodes;
 import io.cusinart.healing.plan.RecoveryStep;
 import io.cusinart.healing.plan.RecoveryStep.AddNode;
 import io.cusinart.healing.plan.RecoveryStep.RemoveNode;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -34,12 +40,16 @@ import java.util.stream.IntStream;
  * <p>The version is the {@code resourceVersion}, so the API server itself refuses outdated steps. A
  * StatefulSet removes its highest ordinal, whose node drains on SIGTERM, and restarts every
  * container that ends.
+ *
+ * <p>A pod that is pending or does not exist is {@code STARTING}. If the pods cannot be listed, all
+ * count as {@code RUNNING}, since any of them may be a member.
  */
 public final class KubernetesProvisioner implements NodeProvisioner, AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_REPLY_BYTES = 1 << 20;
   private static final int MAX_REPLICAS = 10_000;
+  private static final String TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final String statefulSet;
@@ -79,18 +89,43 @@ public final class KubernetesProvisioner implements NodeProvisioner, AutoCloseab
   public ProvisionedNodes observeNodes() {
     ObjectNode scale = readScale();
     int wanted = replicas(scale, "spec");
+    Optional<Set<String>> started = listStartedPods(scale);
     List<ProvisionedNode> pods =
         IntStream.range(0, Math.max(wanted, replicas(scale, "status")))
             .mapToObj(ordinal ->
                 new ProvisionedNode(
                     podName(ordinal),
-                    ordinal < wanted
-                        ? ProvisionedNode.Phase.RUNNING
-                        : ProvisionedNode.Phase.STOPPING,
+                    ordinal < wanted ? phaseOf(podName(ordinal), started) : Phase.STOPPING,
                     0,
                     0))
             .toList();
     return new ProvisionedNodes(versionOf(scale), pods, 0, 0, true);
+  }
+
+  private static Phase phaseOf(String pod, Optional<Set<String>> started) {
+    return started.map(names -> names.contains(pod)).orElse(true) ? Phase.RUNNING : Phase.STARTING;
+  }
+
+  /** Returns the pods that are past the phase Pending; empty if the API server does not tell. */
+  private Optional<Set<String>> listStartedPods(JsonNode scale) {
+    String selector = scale.path("status").path("selector").asText();
+    URI pods =
+        address.resolve(
+            "/api/v1/namespaces/%s/pods?includeObject=None&fieldSelector=%s&labelSelector=%s"
+                .formatted(account.namespace(), encode("status.phase!=Pending"), encode(selector)));
+    HttpResponse<String> reply = send(request().uri(pods).setHeader("Accept", TABLE).GET());
+    return parseObject(reply.body())
+        .filter(table -> table.path("kind").asText().equals("Table"))
+        .map(table ->
+            table
+                .path("rows")
+                .valueStream()
+                .map(row -> row.path("cells").path(0).asText())
+                .collect(Collectors.toSet()));
+  }
+
+  private static String encode(String parameter) {
+    return URLEncoder.encode(parameter, StandardCharsets.UTF_8);
   }
 
   @Override
@@ -165,14 +200,20 @@ public final class KubernetesProvisioner implements NodeProvisioner, AutoCloseab
       throw unavailable(
           "replies %d; %s".formatted(reply.statusCode(), cureFor(reply.statusCode())));
     }
+    return parseObject(reply.body())
+        .filter(scale -> !versionOf(scale).isEmpty())
+        .orElseThrow(
+            () -> unavailable("does not reply with a Scale; check healing.kubernetes.api-server"));
+  }
+
+  private static Optional<ObjectNode> parseObject(String json) {
     try {
-      if (JSON.readTree(reply.body()) instanceof ObjectNode scale && !versionOf(scale).isEmpty()) {
-        return scale;
-      }
+      return JSON.readTree(json) instanceof ObjectNode object
+          ? Optional.of(object)
+          : Optional.empty();
     } catch (JsonProcessingException _) {
-      // Reported below, like JSON of another kind.
+      return Optional.empty();
     }
-    throw unavailable("does not reply with a Scale; check healing.kubernetes.api-server");
   }
 
   private static String cureFor(int status) {

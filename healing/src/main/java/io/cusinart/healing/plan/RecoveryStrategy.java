@@ -68,8 +68,10 @@ public enum RecoveryStrategy {
   GONE("is gone: it is not a member") {
     @Override
     boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen, ClusterHealth health) {
+      // A platform that restarts nodes by itself need not count their failures.
+      boolean failed = node.failures() > 0 || seen.provisioned().restartsByExit();
       return node.phase() == Phase.STARTING
-          ? node.failures() > 0 && seen.reportOf(node.name()).isEmpty()
+          ? failed && seen.reportOf(node.name()).isEmpty()
           : node.phase() == Phase.RUNNING && !seen.members().containsKey(node.name());
     }
   };

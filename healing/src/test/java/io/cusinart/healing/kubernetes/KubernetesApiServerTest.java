@@ -64,6 +64,33 @@ final class KubernetesApiServerTest {
   }
 
   @Test
+  void podsThatArePendingOrMissingAreStartingUnlessTheRoleHidesThem() throws Exception {
+    try (var tools = new KubernetesTools(directory, "etcd", "kube-apiserver", "kubectl")) {
+      startServer(tools);
+      install(tools);
+      tools.kubectl("create serviceaccount default");
+      String labels =
+          tools.kubectl(
+              "get statefulset cusinart --subresource scale -o jsonpath={.status.selector}");
+      tools.kubectl("run cusinart-0 --image none --labels " + labels);
+      tools.kubectl("run cusinart-1 --image none --labels " + labels);
+      tools.kubectl(
+          "patch pod cusinart-0 --subresource status -p {\"status\":{\"phase\":\"Running\"}}");
+      try (var provisioner = provisioner("cusinart")) {
+        assertThat(phasesOf(provisioner)).containsExactly("RUNNING", "STARTING", "STARTING");
+
+        tools.kubectl(
+            "patch role cusinart --type json -p [{\"op\":\"remove\",\"path\":\"/rules/1\"}]");
+        await().untilAsserted(() -> assertThat(phasesOf(provisioner)).containsOnly("RUNNING"));
+      }
+    }
+  }
+
+  private static List<String> phasesOf(KubernetesProvisioner provisioner) {
+    return provisioner.observeNodes().nodes().stream().map(each -> each.phase().name()).toList();
+  }
+
+  @Test
   void manifestOfTheSpringBootExampleIsValidAndMeetsTheRestrictedPodSecurityStandard()
       throws Exception {
     Files.copy(Path.of("../examples/spring-boot/kubernetes.yaml"), directory.resolve("shop.yaml"));

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +54,19 @@ final class KubernetesProvisionerTest {
     assertThat(provisioner.observeNodes().nodes())
         .map(each -> each.name() + " " + each.phase())
         .containsExactly("node-0 RUNNING", "node-1 STOPPING");
+  }
+
+  @Test
+  void aPendingPodIsStartingIfThePodsMayBeListed() {
+    api.replicas.set(3);
+    assertThat(provisioner.observeNodes().nodes())
+        .map(each -> each.phase().name())
+        .containsOnly("RUNNING");
+
+    api.started = Optional.of(List.of("node-0", "node-2"));
+    assertThat(provisioner.observeNodes().nodes())
+        .map(each -> each.phase().name())
+        .containsExactly("RUNNING", "STARTING", "RUNNING");
   }
 
   @Test

@@ -16,6 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.KeyManager;
@@ -34,6 +37,10 @@ final class MockApiServer implements AutoCloseable {
   final AtomicInteger version = new AtomicInteger(1);
   volatile String token = "first";
   volatile boolean mayUpdate = true;
+
+  /** The pods that are not pending; empty if the service account may not list pods. */
+  volatile Optional<List<String>> started = Optional.empty();
+
   volatile Runnable beforeUpdate = () -> {};
   volatile UnaryOperator<String> editReply = UnaryOperator.identity();
 
@@ -58,6 +65,7 @@ final class MockApiServer implements AutoCloseable {
     this.server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setHttpsConfigurator(new HttpsConfigurator(tls));
     server.createContext(PATH, this::handle);
+    server.createContext("/api/v1/namespaces/shop/pods", this::listPods);
     server.start();
   }
 
@@ -76,6 +84,21 @@ final class MockApiServer implements AutoCloseable {
       exchange.sendResponseHeaders(status, body.length);
       exchange.getResponseBody().write(body);
     }
+  }
+
+  private void listPods(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      Map<String, Object> reply =
+          started.map(MockApiServer::tableOf).orElse(Map.of("kind", "Status"));
+      byte[] body = new ObjectMapper().writeValueAsBytes(reply);
+      exchange.sendResponseHeaders(started.isPresent() ? 200 : 403, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  private static Map<String, Object> tableOf(List<String> pods) {
+    return Map.of(
+        "kind", "Table", "rows", pods.stream().map(pod -> Map.of("cells", List.of(pod))).toList());
   }
 
   private int statusOf(HttpExchange exchange) throws IOException {
