@@ -7,6 +7,7 @@ import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.healing.internal.JoinedWorkers;
 import io.cusinart.healing.internal.WorkerCondition;
 import io.cusinart.healing.plan.WorkerReport;
 import java.util.List;
@@ -21,6 +22,7 @@ final class HealingAgent {
 
   private final Membership membership;
   private final NodeControl node;
+  private final JoinedWorkers joined = new JoinedWorkers();
 
   private Optional<PeerId> redirected = Optional.empty();
   private HealingRequest.Replicate round = new HealingRequest.Replicate(0, false);
@@ -64,9 +66,20 @@ final class HealingAgent {
     return switch (request) {
       case HealingRequest.CountLongTasks _ -> new HealingRequest.LongTasks(node.countLongTasks());
       case HealingRequest.Report report when report.detailed() ->
-          new HealingRequest.DetailedReport(handleRequest(from, request), readCondition());
+          new HealingRequest.DetailedReport(
+              handleRequest(from, request), readCondition(), node.blockingShare(), listJoined());
       default -> handleRequest(from, request);
     };
+  }
+
+  JoinedWorkers joined() {
+    return joined;
+  }
+
+  /** While the cluster is complete, the leader needs no list. */
+  private List<String> listJoined() {
+    MembershipView view = membership.now();
+    return view.others().size() + 1 < view.expectedWorkers() ? joined.list() : List.of();
   }
 
   /** Returns the condition of a worker as far as this node knows it without asking. */

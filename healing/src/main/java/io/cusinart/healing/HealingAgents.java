@@ -9,6 +9,7 @@ import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.healing.internal.ClusterHealth;
+import io.cusinart.healing.internal.JoinedWorkers;
 import io.cusinart.healing.internal.WorkerCondition;
 import io.cusinart.healing.plan.ClusterSnapshot;
 import io.cusinart.healing.plan.ProvisionedNodes;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,8 +42,12 @@ final class HealingAgents {
 
   private static final Duration EXPLAIN_TIMEOUT = Duration.ofSeconds(15);
 
-  /** A snapshot, and the health of the workers at that moment. */
-  record Observation(ClusterSnapshot seen, ClusterHealth health) {}
+  /**
+   * A snapshot, and the health of the workers at that moment.
+   *
+   * @param blockingLoad the number of nodes that the blocking tasks fill
+   */
+  record Observation(ClusterSnapshot seen, ClusterHealth health, double blockingLoad) {}
 
   private final KernelServices services;
   private final HealingAgent local;
@@ -56,6 +62,10 @@ final class HealingAgents {
 
   PeerId self() {
     return services.membership().now().self();
+  }
+
+  JoinedWorkers joined() {
+    return local.joined();
   }
 
   private static List<PeerId> workersUp(MembershipView view) {
@@ -98,19 +108,32 @@ final class HealingAgents {
       }
     }
     var reports = new HashMap<String, WorkerReport>();
+    var shares = new HashMap<String, Double>();
+    var listed = new HashSet<String>();
     calls.forEach((name, call) -> {
       Record reply = replyOf(call).orElse(null);
       if (reply instanceof HealingRequest.DetailedReport detailed) {
         reports.put(name, detailed.report());
         conditions.put(name, detailed.condition());
+        shares.put(name, detailed.blockingShare());
+        listed.addAll(detailed.joined());
       } else if (reply instanceof WorkerReport ofEarlierRelease) {
         reports.put(name, ofEarlierRelease);
         conditions.put(name, local.knownConditionOf(ofEarlierRelease.peer(name)));
       }
     });
+    joined().adopt(listed, view.expectedWorkers());
     return new Observation(
         new ClusterSnapshot(services.scheduler().nanoTime(), provisioned, statesOf(view), reports),
-        new ClusterHealth(conditions));
+        new ClusterHealth(conditions),
+        reports.entrySet().stream()
+            .mapToDouble(each -> shareOf(each.getValue(), shares.getOrDefault(each.getKey(), 0.0)))
+            .sum());
+  }
+
+  /** A worker of an earlier release reports no share, so any blocking task counts as filling it. */
+  private static double shareOf(WorkerReport report, double reported) {
+    return reported > 0 ? reported : Math.min(1, report.usage().blockingTasks());
   }
 
   /** Of two incarnations of one name, the one that is not up counts: the node has not settled. */

@@ -7,6 +7,8 @@ import io.cusinart.healing.plan.ClusterSnapshot;
 import io.cusinart.healing.plan.HealthEvent;
 import io.cusinart.healing.plan.RecoveryPlan;
 import io.cusinart.healing.plan.RecoveryStep;
+import io.cusinart.healing.plan.RecoveryStep.AddNode;
+import io.cusinart.healing.plan.RecoveryStep.RemoveNode;
 import io.cusinart.healing.plan.RecoveryStep.ReplicateState;
 import io.cusinart.healing.plan.RecoveryStep.SetClusterSize;
 import java.time.Duration;
@@ -56,6 +58,15 @@ final class HealingEvents {
   }
 
   void stepAccepted(RecoveryStep step, ClusterSnapshot planned) {
+    if (step instanceof RemoveNode(String node)) {
+      for (OpenStep each : List.copyOf(open)) {
+        if (each.step() instanceof AddNode
+            && each.planned().provisioned().count() == planned.provisioned().count() - 1) {
+          open.remove(each);
+          stepFailed(each.step(), node + " is removed before it has joined");
+        }
+      }
+    }
     open.add(new OpenStep(step, planned));
   }
 

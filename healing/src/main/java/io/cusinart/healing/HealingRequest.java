@@ -5,6 +5,8 @@ import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.RecordCodec;
 import io.cusinart.healing.internal.WorkerCondition;
 import io.cusinart.healing.plan.WorkerReport;
+import java.util.List;
+import java.util.Objects;
 
 /** A request in the protocol {@code healing}. The reply is a {@link WorkerReport} unless stated. */
 sealed interface HealingRequest {
@@ -32,8 +34,21 @@ sealed interface HealingRequest {
    */
   record Report(boolean detailed) implements HealingRequest {}
 
-  /** A worker's report together with its condition. */
-  record DetailedReport(WorkerReport report, WorkerCondition condition) {}
+  /**
+   * A worker's report together with its condition.
+   *
+   * @param blockingShare the share of the worker that its blocking tasks need; 0 from a worker of
+   *     an earlier release
+   * @param joined the workers that have joined, if some are missing and the sender knows them
+   */
+  record DetailedReport(
+      WorkerReport report, WorkerCondition condition, double blockingShare, List<String> joined) {
+
+    /** Replaces the list that a worker of an earlier release omits. */
+    public DetailedReport {
+      joined = List.copyOf(Objects.requireNonNullElse(joined, List.of()));
+    }
+  }
 
   /** Asks the leader for its {@link HealingStatus}. */
   record Explain() implements HealingRequest {}

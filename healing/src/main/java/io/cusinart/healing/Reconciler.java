@@ -69,7 +69,7 @@ final class Reconciler implements Registration {
     this.provisioner = provisioner;
     this.settings = settings;
     this.events = new HealingEvents(agents);
-    this.history = new ClusterHistory(settings.get());
+    this.history = new ClusterHistory(settings.get(), agents.joined());
   }
 
   void scheduleCycle(Duration delay) {
@@ -118,7 +118,7 @@ final class Reconciler implements Registration {
       Observation observed = agents.observe(provisioner.observeNodes());
       ClusterSnapshot seen = observed.seen();
       events.closeSteps(seen);
-      if (leads && takeNextStep(seen, observed.health())) {
+      if (leads && takeNextStep(observed)) {
         return AFTER_STEP;
       }
       if (!seen.silentMembers().isEmpty()) {
@@ -131,13 +131,14 @@ final class Reconciler implements Registration {
   }
 
   private synchronized void forgetHistory() {
-    history = new ClusterHistory(settings.get());
+    history = new ClusterHistory(settings.get(), agents.joined());
   }
 
-  private synchronized List<HealthEvent> addToHistory(ClusterSnapshot seen, ClusterHealth health) {
-    history.setHealth(health);
-    history.add(seen);
-    return history.problems(seen);
+  private synchronized List<HealthEvent> addToHistory(Observation observed) {
+    history.setHealth(observed.health());
+    history.setBlockingLoad(observed.blockingLoad());
+    history.add(observed.seen());
+    return history.problems(observed.seen());
   }
 
   private synchronized boolean wantsToShrink() {
@@ -154,7 +155,7 @@ final class Reconciler implements Registration {
     if (mode == Mode.ACT) {
       return new Verdict(RecoveryManager.next(seen, history), true);
     }
-    return RecoveryManager.nextRequested(seen, health)
+    return RecoveryManager.nextRequested(seen, history.orders(seen), health)
         .map(plan -> new Verdict(plan, true))
         .orElseGet(() ->
             new Verdict(
@@ -165,8 +166,10 @@ final class Reconciler implements Registration {
   }
 
   /** Returns whether a step has begun. */
-  private boolean takeNextStep(ClusterSnapshot seen, ClusterHealth health) {
-    List<HealthEvent> problems = addToHistory(seen, health);
+  private boolean takeNextStep(Observation observed) {
+    ClusterSnapshot seen = observed.seen();
+    ClusterHealth health = observed.health();
+    List<HealthEvent> problems = addToHistory(observed);
     if (wantsToShrink()) {
       setLongTasks(agents.countLongTasks(seen, seen.provisioned().nodes().getLast().name()));
     }

@@ -56,6 +56,7 @@ public final class SelfHealingCluster implements AutoCloseable {
         List.of(
             reconciler,
             peers,
+            services.membership().onChange(agent.joined()::add),
             services.admin().register(SERVICE, verbs),
             services.addHealthCheck(SERVICE, reconciler::findIssue)));
     registrations.add(services.beforeLeaving(this::close));

@@ -22,6 +22,17 @@ import org.junit.jupiter.api.Test;
 
 final class HealingRequestTest {
 
+  private static final WorkerReport REPORT =
+      new WorkerReport(1, new PoolUsage(2, 3, 4, 5, true, 6), 7, false, 8, "");
+  private static final WorkerCondition CONDITION =
+      new WorkerCondition(List.of(HealthIssue.needsRestart("a", "b")), 9, "c", List.of("d"), 1);
+  private static final MessageCodec<Record> EARLIER_REPLIES =
+      RecordCodec.of(
+          WorkerReport.class,
+          HealingStatus.class,
+          HealingRequest.LongTasks.class,
+          EarlierDetails.class);
+
   private static <M> void assertGoldenAndFuzz(MessageCodec<M> codec, M message, String golden)
       throws InterruptedException {
     ByteBuf target = Unpooled.buffer();
@@ -72,20 +83,32 @@ final class HealingRequestTest {
         .isEqualTo(new HealingRequest.Report(false));
   }
 
+  /** The detailed report of earlier releases. */
+  record EarlierDetails(WorkerReport report, WorkerCondition condition) {}
+
+  @Test
+  void detailedReportIsUnderstoodAcrossReleases() {
+    MessageCodec<Record> current = HealingRequest.PROTOCOL.replies();
+    var before = new EarlierDetails(REPORT, CONDITION);
+    var now = new HealingRequest.DetailedReport(REPORT, CONDITION, 0.5, List.of("e"));
+
+    assertThat(EARLIER_REPLIES.read(encode(current, now))).isEqualTo(before);
+    assertThat(current.read(encode(EARLIER_REPLIES, before)))
+        .isEqualTo(new HealingRequest.DetailedReport(REPORT, CONDITION, 0, List.of()));
+  }
+
   @Test
   void detailedReportKeepsItsBytes() throws InterruptedException {
     assertGoldenAndFuzz(
         HealingRequest.PROTOCOL.replies(),
-        new HealingRequest.DetailedReport(
-            new WorkerReport(1, new PoolUsage(2, 3, 4, 5, true, 6), 7, false, 8, ""),
-            new WorkerCondition(
-                List.of(HealthIssue.needsRestart("a", "b")), 9, "c", List.of("d"), 1)),
-        "0804129202bf667265706f7274bf6b696e6361726e6174696f6e01657573616765bf677468726561"
+        new HealingRequest.DetailedReport(REPORT, CONDITION, 0.5, List.of("e")),
+        "080412b302bf667265706f7274bf6b696e6361726e6174696f6e01657573616765bf677468726561"
             + "647302686167654e616e6f730369627573794e616e6f73046c6261636b6c6f674e616e6f73056573"
             + "7475636bf56d626c6f636b696e675461736b7306ff6b636c757374657253697a65076a7265646972"
             + "6563746564f4707265706c69636174696f6e526f756e6408727265706c69636174696f6e50656e64"
             + "696e6760ff69636f6e646974696f6ebf6669737375657381bf65636865636b6f613a6e656564732d"
             + "7265737461727468626c6f636b696e67f564746578746162ff697369636b4e616e6f7309696f626a"
-            + "656374696f6e6163666c6f73736573816164716c6f6e67426c6f636b696e675461736b7301ffff");
+            + "656374696f6e6163666c6f73736573816164716c6f6e67426c6f636b696e675461736b7301ff"
+            + "6d626c6f636b696e675368617265fb3fe0000000000000666a6f696e6564816165ff");
   }
 }

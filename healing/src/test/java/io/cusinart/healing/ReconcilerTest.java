@@ -268,9 +268,42 @@ final class ReconcilerTest {
   }
 
   @Test
-  void aNodeIsNotRemovedWhileItRunsBlockingTasks() {
+  void aTrickleOfBlockingTasksDoesNotKeepANode() {
+    var platform = new SimulatedPlatform(4, ACT);
+    runBlockingTasks(platform, 2, 2.0 / 256);
+    platform.advance(100);
+
+    assertThat(platform.applied).containsExactly("RemoveNode node-4");
+  }
+
+  @Test
+  void aNodeIsKeptUntilTheBlockingTasksHaveFittedOnTheOthersForTheStabilization() {
+    // A worker of an earlier release reports no share.
+    for (double share : List.of(0.5, 0.0)) {
+      var platform = new SimulatedPlatform(4, ACT);
+      runBlockingTasks(platform, 128, share);
+      platform.advance(200);
+      runBlockingTasks(platform, 100, 0.4);
+      platform.advance(50);
+      assertThat(platform.applied).isEmpty();
+
+      platform.advance(40);
+      assertThat(platform.applied).containsExactly("RemoveNode node-4");
+    }
+  }
+
+  private static void runBlockingTasks(SimulatedPlatform platform, int tasks, double share) {
+    for (SimulatedPlatform.Worker each : platform.workers) {
+      each.blockingTasks = tasks;
+      each.blockingShare = share;
+    }
+  }
+
+  @Test
+  void aNodeIsNotRemovedWhileItRunsLongBlockingTasks() {
     var platform = new SimulatedPlatform(4, ACT);
     platform.worker(4).blockingTasks = 200;
+    platform.worker(4).longBlockingTasks = 200;
     platform.advance(200);
     assertThat(platform.applied).isEmpty();
     assertThat(platform.worker(2).healing.status().reason())

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A platform for real reconcilers on a simulated cluster, whose workers have a load that tests set.
@@ -47,6 +48,12 @@ final class SimulatedPlatform implements NodeProvisioner {
 
   /** The time for which a restarted node is away; with 0, it is back at once. */
   int startSeconds;
+
+  /** The phase in which added nodes stay until {@link #startOrder}; empty if they start. */
+  Optional<Phase> withoutCapacity = Optional.empty();
+
+  /** The nodes that were added and have not started. */
+  final List<ProvisionedNode> orders = new ArrayList<>();
 
   boolean restartsByExit;
   String missingCopies = "";
@@ -84,12 +91,19 @@ final class SimulatedPlatform implements NodeProvisioner {
     return workers.get(number - 1);
   }
 
+  void startOrder() {
+    orders.removeFirst();
+    version++;
+    workers.add(new Worker(cluster.addWorker(), worker(1).size));
+  }
+
   @Override
   public ProvisionedNodes observeNodes() {
-    List<ProvisionedNode> nodes =
+    Stream<ProvisionedNode> started =
         workers.stream()
-            .map(each -> new ProvisionedNode(each.name(), each.phase, each.restarts, each.restarts))
-            .toList();
+            .map(
+                each -> new ProvisionedNode(each.name(), each.phase, each.restarts, each.restarts));
+    List<ProvisionedNode> nodes = Stream.concat(started, orders.stream()).toList();
     return new ProvisionedNodes(Long.toString(version), nodes, 0, requested, restartsByExit);
   }
 
@@ -102,10 +116,17 @@ final class SimulatedPlatform implements NodeProvisioner {
     version++;
     applied.add(step.describe());
     if (step instanceof AddNode) {
+      int count = workers.size() + orders.size() + 1;
       assertThat(workers)
           .as("the size goes up first")
-          .allMatch(each -> !each.node.isRunning() || each.size == workers.size() + 1);
-      return workers.add(new Worker(cluster.addWorker(), workers.size() + 1));
+          .allMatch(each -> !each.node.isRunning() || each.size == count);
+      return withoutCapacity.isPresent()
+          ? orders.add(new ProvisionedNode("node-" + count, withoutCapacity.get(), 0, 0))
+          : workers.add(new Worker(cluster.addWorker(), count));
+    }
+    if (orders.stream().anyMatch(each -> each.name().equals(step.node()))) {
+      orders.removeIf(each -> step instanceof RemoveNode && each.name().equals(step.node()));
+      return true;
     }
     Worker target =
         workers.stream().filter(each -> each.name().equals(step.node())).findFirst().orElseThrow();
@@ -126,6 +147,7 @@ final class SimulatedPlatform implements NodeProvisioner {
     SelfHealingCluster healing;
     boolean stuck;
     int blockingTasks;
+    double blockingShare;
     int longTasks;
     int longBlockingTasks;
 
@@ -138,6 +160,7 @@ final class SimulatedPlatform implements NodeProvisioner {
     Optional<String> handover = Optional.empty();
     int size;
     int restarts;
+    private final List<Consumer<MembershipView>> listeners = new ArrayList<>();
     private int replicatedAtSize;
     private long readNanos = cluster.now().toNanos();
     private long busyNanos;
@@ -225,6 +248,13 @@ final class SimulatedPlatform implements NodeProvisioner {
       if (phase != Phase.STARTING || secondsAway-- > 0) {
         return;
       }
+      // Like every live setting for all nodes, the size reaches a node that was away.
+      size =
+          workers.stream()
+              .filter(each -> each.node.isRunning())
+              .mapToInt(each -> each.size)
+              .max()
+              .orElse(size);
       var _ = node.start();
       phase = Phase.RUNNING;
       startedNanos = cluster.now().toNanos();
@@ -233,6 +263,7 @@ final class SimulatedPlatform implements NodeProvisioner {
       issues.removeIf(_ -> !incurable);
       stuck = false;
       restarts++;
+      listeners.clear();
       version++;
       healing = startHealing();
     }
@@ -245,7 +276,8 @@ final class SimulatedPlatform implements NodeProvisioner {
 
     @Override
     public Registration onChange(Consumer<MembershipView> listener) {
-      return node.services().membership().onChange(listener);
+      listeners.add(listener);
+      return node.services().membership().onChange(_ -> listener.accept(now()));
     }
 
     @Override
@@ -267,6 +299,11 @@ final class SimulatedPlatform implements NodeProvisioner {
     @Override
     public int countLongTasks() {
       return longTasks;
+    }
+
+    @Override
+    public double blockingShare() {
+      return blockingShare;
     }
 
     @Override
@@ -303,10 +340,13 @@ final class SimulatedPlatform implements NodeProvisioner {
     @Override
     public void setClusterSize(int newSize, String by) {
       if (newSize != size) {
-        assertThat(newSize).isIn(size - 1, size + 1).isGreaterThanOrEqualTo(workers.size());
+        assertThat(newSize)
+            .isIn(size - 1, size + 1)
+            .isGreaterThanOrEqualTo(workers.size() + orders.size());
         assertThat(replicatedAtSize).as("state is copied before each change").isEqualTo(size);
       }
       size = newSize;
+      listeners.forEach(each -> each.accept(now()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.core.execution.PoolUsage;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.healing.internal.ClusterHealth;
+import io.cusinart.healing.internal.OpenOrders;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -19,7 +20,8 @@ import java.util.stream.Collectors;
  * <p>Like the horizontal pod autoscaler of Kubernetes, it shrinks only below the highest
  * recommendation of a stabilization window. A new, absent or broken node counts as a recommendation
  * of the present size, so nothing shrinks soon after growth, during a rolling restart, or under a
- * new leader.
+ * new leader. A node that has never joined counts so only when it is ordered. Blocking tasks that
+ * would not fit on fewer nodes count as a recommendation of the nodes that are up.
  */
 final class AutoScaler {
 
@@ -33,6 +35,7 @@ final class AutoScaler {
 
   private Map<PeerId, PoolUsage> readings = Map.of();
   private long readNanos;
+  private OpenOrders orders = OpenOrders.UNKNOWN;
   private CapacityPlan plan = new CapacityPlan.Maintain("the load is not measured yet");
 
   AutoScaler(ScalingPolicy policy) {
@@ -44,14 +47,38 @@ final class AutoScaler {
     return plan;
   }
 
-  /** Decides anew if an interval has passed. If a reading is missing, the next snapshot is used. */
-  void runScalingCycle(ClusterSnapshot seen, ClusterHealth health) {
-    if (isChanging(seen) || health.hasBroken()) {
-      recommend(seen.nanos(), seen.provisioned().count());
-      if (plan instanceof CapacityPlan.ScaleDown) {
-        plan = new CapacityPlan.Maintain("a node is new, not up or broken");
-      }
+  /** Tests if no more than this many nodes were wanted within the stabilization window. */
+  boolean fitsOn(long nodes) {
+    return !window.isEmpty() && window.getFirst().nodes() <= nodes;
+  }
+
+  /**
+   * Decides again if an interval has passed. If a reading is missing, the next snapshot is used.
+   *
+   * @param blockingLoad the number of nodes that the blocking tasks fill
+   */
+  void runScalingCycle(
+      ClusterSnapshot seen, ClusterHealth health, OpenOrders open, double blockingLoad) {
+    boolean ordered = !orders.nodes().containsAll(open.nodes());
+    orders = open;
+    if (ordered || isChanging(seen) || health.hasBroken()) {
+      keep(seen, seen.provisioned().count(), "a node is new, not up or broken");
     }
+    measure(seen, health);
+    int up = seen.reports().size();
+    if (blockingLoad > 0 && blockingLoad >= policy.thresholds().down() * (up - 1)) {
+      keep(seen, up, "the blocking tasks would not fit on fewer nodes");
+    }
+  }
+
+  private void keep(ClusterSnapshot seen, int nodes, String why) {
+    recommend(seen.nanos(), nodes);
+    if (plan instanceof CapacityPlan.ScaleDown) {
+      plan = new CapacityPlan.Maintain(why);
+    }
+  }
+
+  private void measure(ClusterSnapshot seen, ClusterHealth health) {
     if (!readings.isEmpty() && seen.nanos() - readNanos < policy.interval().toNanos()) {
       return;
     }
@@ -71,6 +98,7 @@ final class AutoScaler {
     return seen.provisioned().expected().stream()
         .filter(node -> node.phase() != ProvisionedNode.Phase.STOPPING)
         .map(ProvisionedNode::name)
+        .filter(name -> !orders.contains(name))
         .anyMatch(name ->
             seen.reportOf(name)
                 .map(report -> !readings.containsKey(report.peer(name)))
@@ -98,8 +126,9 @@ final class AutoScaler {
       return new CapacityPlan.Maintain("the load is not measured yet");
     }
     recommend(seen.nanos(), planner.wantedNodes(load));
-    return planner.analyzeCapacity(
-        load, seen.provisioned(), broken.size(), window.getFirst().nodes());
+    // A node that works is removed only if the load fits without the ordered ones too.
+    int peak = window.getFirst().nodes() + orders.nodes().size();
+    return planner.analyzeCapacity(load, seen.provisioned(), broken.size(), peak);
   }
 
   /** Measures a node that has joined meanwhile from its start. */

@@ -1,6 +1,8 @@
 package io.cusinart.healing.plan;
 
 import io.cusinart.healing.internal.ClusterHealth;
+import io.cusinart.healing.internal.JoinedWorkers;
+import io.cusinart.healing.internal.OpenOrders;
 import io.cusinart.healing.plan.RecoveryStep.ReplicateState;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,22 +18,34 @@ public final class ClusterHistory {
 
   private static final Duration GROWTH_BACKOFF = Duration.ofMinutes(2);
 
+  /** The time for which an order may keep a worker from its restart. */
+  private static final Duration ORDER_PATIENCE = Duration.ofMinutes(5);
+
   private final HealingSettings settings;
+  private final JoinedWorkers joined;
   private final AutoScaler scaler;
 
   /** Keyed by the whole node, so that the time starts anew with each process and phase. */
   private final Map<ProvisionedNode, Long> unseenSince = new HashMap<>();
 
   private final Map<String, Long> incarnations = new HashMap<>();
+  private final Map<String, Long> orderedSince = new HashMap<>();
   private ClusterHealth health = ClusterHealth.UNKNOWN;
   private boolean nodeReturned;
   private int longTasks;
+  private double blockingLoad;
   private Optional<String> growthFailure = Optional.empty();
   private long growthFailedNanos;
 
   /** Creates an empty history. */
   public ClusterHistory(HealingSettings settings) {
+    this(settings, new JoinedWorkers());
+  }
+
+  /** Creates a history that knows only which workers have joined. */
+  public ClusterHistory(HealingSettings settings, JoinedWorkers joined) {
     this.settings = settings;
+    this.joined = joined;
     this.scaler = new AutoScaler(settings.scaling());
   }
 
@@ -44,16 +58,37 @@ public final class ClusterHistory {
     return health;
   }
 
+  /** Sets how many nodes the blocking tasks fill at the time of the snapshot that is added next. */
+  public void setBlockingLoad(double nodes) {
+    blockingLoad = nodes;
+  }
+
+  /** Returns the nodes of a snapshot that have never joined. */
+  public OpenOrders orders(ClusterSnapshot seen) {
+    return joined.findOrders(
+        seen.provisioned().nodes().stream().map(ProvisionedNode::name).toList());
+  }
+
   /** Adds a snapshot, which must be later than the previous one. */
   public void add(ClusterSnapshot seen) {
+    joined.add(
+        seen.members().keySet(),
+        seen.clusterSize() > 0 ? seen.clusterSize() : seen.provisioned().clusterSize());
+    OpenOrders orders = orders(seen);
+    boolean majority = seen.seesMajority(orders);
     List<ProvisionedNode> unseen =
         seen.provisioned().nodes().stream()
-            .filter(each -> seen.seesMajority() && seen.reportOf(each.name()).isEmpty())
+            .filter(each -> majority && seen.reportOf(each.name()).isEmpty())
             .toList();
     unseenSince.keySet().retainAll(unseen);
     unseen.forEach(each -> unseenSince.putIfAbsent(each, seen.nanos()));
     trackIncarnations(seen);
-    scaler.runScalingCycle(seen, health);
+    orderedSince.keySet().retainAll(orders.nodes());
+    orders.nodes().forEach(each -> orderedSince.putIfAbsent(each, seen.nanos()));
+    scaler.runScalingCycle(seen, health, orders, blockingLoad);
+    if (delaysRestart(seen)) {
+      addGrowthFailure(seen, "an ordered node has not joined, and a worker needs a restart");
+    }
     growthFailure =
         growthFailure.filter(_ -> seen.nanos() - growthFailedNanos < GROWTH_BACKOFF.toNanos());
   }
@@ -65,6 +100,36 @@ public final class ClusterHistory {
   public void addGrowthFailure(ClusterSnapshot seen, String why) {
     growthFailure = Optional.of(why);
     growthFailedNanos = seen.nanos();
+  }
+
+  /** Returns why the last node should be removed although it has never joined; else empty. */
+  Optional<String> findReasonToCancel(ClusterSnapshot seen) {
+    List<ProvisionedNode> nodes = seen.provisioned().nodes();
+    OpenOrders orders = orders(seen);
+    if (nodes.isEmpty() || !orders.contains(nodes.getLast().name())) {
+      return Optional.empty();
+    }
+    String prefix = nodes.getLast().name() + " has never joined, and ";
+    boolean workerLost = seen.members().size() < orders.joinedWorkers();
+    if (workerLost && 2 * seen.members().size() <= seen.clusterSize()) {
+      return Optional.of(prefix + "the members are no majority while it counts");
+    }
+    if (delaysRestart(seen)) {
+      return Optional.of(prefix + "a worker waits for it before its restart");
+    }
+    long others = nodes.subList(0, nodes.size() - 1).stream().filter(each -> !each.isOut()).count();
+    return Optional.of(prefix + "the load no longer needs it")
+        .filter(_ -> seen.provisioned().requested() == 0 && scaler.fitsOn(others));
+  }
+
+  /** A worker is restarted only while all others are up, which an open order prevents. */
+  private boolean delaysRestart(ClusterSnapshot seen) {
+    return orderedSince.values().stream()
+            .anyMatch(since -> seen.nanos() - since >= ORDER_PATIENCE.toNanos())
+        && seen.reports().entrySet().stream()
+            .anyMatch(each ->
+                each.getValue().needsRestart()
+                    || health.of(each.getKey()).findRestartCause().isPresent());
   }
 
   /** Tests if the load is so low that the last node should be removed. */

@@ -1,6 +1,7 @@
 package io.cusinart.healing.plan;
 
 import io.cusinart.api.NodeState;
+import io.cusinart.healing.internal.OpenOrders;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +66,19 @@ public record ClusterSnapshot(
    */
   boolean seesMajority() {
     return 2 * reports.size() > provisioned.expected().size();
+  }
+
+  /**
+   * Like {@link #seesMajority()}, without the ordered nodes that do not run. One that runs may have
+   * joined the other side of a partition.
+   */
+  boolean seesMajority(OpenOrders orders) {
+    long voters =
+        provisioned.expected().stream()
+            .filter(each ->
+                each.phase() == ProvisionedNode.Phase.RUNNING || !orders.contains(each.name()))
+            .count();
+    return 2L * reports.size() > voters;
   }
 
   int workersUp() {

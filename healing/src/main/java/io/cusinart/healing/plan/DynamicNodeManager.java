@@ -1,6 +1,7 @@
 package io.cusinart.healing.plan;
 
 import io.cusinart.healing.internal.ClusterHealth;
+import io.cusinart.healing.internal.OpenOrders;
 import io.cusinart.healing.plan.RecoveryStep.AddNode;
 import io.cusinart.healing.plan.RecoveryStep.RemoveNode;
 import io.cusinart.healing.plan.RecoveryStep.ReplicateState;
@@ -17,13 +18,16 @@ import java.util.Optional;
  * changes by one, up before a node starts and down after one has left, and before each change all
  * workers copy what majorities have confirmed.
  *
+ * <p>A node that has never joined has confirmed nothing, so its removal needs no copies.
+ *
  * @param reason the reason for the change, for operators
  * @param advising whether copies and changes of the size are left out
  */
-record DynamicNodeManager(ClusterSnapshot seen, String reason, boolean advising) {
+record DynamicNodeManager(
+    ClusterSnapshot seen, OpenOrders orders, String reason, boolean advising) {
 
-  DynamicNodeManager(ClusterSnapshot seen, String reason) {
-    this(seen, reason, false);
+  DynamicNodeManager(ClusterSnapshot seen, OpenOrders orders, String reason) {
+    this(seen, orders, reason, false);
   }
 
   /** Returns the next step towards one more node. */
@@ -31,7 +35,8 @@ record DynamicNodeManager(ClusterSnapshot seen, String reason, boolean advising)
     int size = seen.provisioned().clusterSize() + 1;
     // Two is the only size whose majority needs the new node.
     if (size > 2 && 2 * seen.workersUp() <= size) {
-      return waitFor("more nodes must be up first, to be a majority of " + size);
+      return lowerSize()
+          .orElseGet(() -> waitFor("more nodes must be up first, to be a majority of " + size));
     }
     if (!seen.silentMembers().isEmpty()) {
       return waitForNodes(seen.silentMembers());
@@ -43,10 +48,15 @@ record DynamicNodeManager(ClusterSnapshot seen, String reason, boolean advising)
 
   /** Returns the next step towards one node less: one without a process, or else the last. */
   RecoveryPlan removeNode(ClusterHealth health) {
-    if (!seen.unsettled().isEmpty()) {
-      return waitForNodes(seen.unsettled());
-    }
     List<ProvisionedNode> nodes = seen.provisioned().nodes();
+    if (orders.contains(nodes.getLast().name())) {
+      return cancelOrder();
+    }
+    boolean majorityRemains = 2 * (seen.workersUp() - 1) > seen.provisioned().clusterSize();
+    List<String> awaited = majorityRemains ? unsettledWithoutOrders() : seen.unsettled();
+    if (!awaited.isEmpty()) {
+      return waitForNodes(awaited);
+    }
     ProvisionedNode leaving =
         nodes.reversed().stream()
             .filter(ProvisionedNode::isOut)
@@ -66,19 +76,44 @@ record DynamicNodeManager(ClusterSnapshot seen, String reason, boolean advising)
         .orElseGet(() -> RecoveryPlan.of(new RemoveNode(leaving.name()), reason));
   }
 
+  /** Returns the next step towards the removal of the last node, which has never joined. */
+  RecoveryPlan cancelOrder() {
+    ProvisionedNode last = seen.provisioned().nodes().getLast();
+    if (last.phase() == ProvisionedNode.Phase.STOPPING) {
+      return waitForNodes(List.of(last.name()));
+    }
+    return lowerSize().orElseGet(() -> RecoveryPlan.of(new RemoveNode(last.name()), reason));
+  }
+
+  private Optional<RecoveryPlan> lowerSize() {
+    return advising || seen.clusterSize() <= seen.provisioned().clusterSize()
+        ? Optional.empty()
+        : followNodes();
+  }
+
+  private List<String> unsettledWithoutOrders() {
+    return seen.unsettled().stream().filter(name -> !orders.contains(name)).toList();
+  }
+
+  /**
+   * Returns the nodes that must settle before the size goes down. If only orders were removed, a
+   * majority of the higher size is also one of the remaining nodes, so absent ones are not awaited.
+   */
+  private List<String> awaitedBeforeLowering() {
+    boolean onlyOrdersRemoved =
+        seen.provisioned().clusterSize() - orders.nodes().size() >= orders.joinedWorkers();
+    return unsettledWithoutOrders().stream()
+        .filter(name -> !onlyOrdersRemoved || seen.members().containsKey(name))
+        .toList();
+  }
+
   private int blockingTasksOf(String node) {
     return seen.reportOf(node).map(each -> each.usage().blockingTasks()).orElse(0);
   }
 
-  /**
-   * Like {@link #removeNode}, but also waits for the long tasks of the last node, and for its short
-   * blocking tasks, which the measured load does not include.
-   */
+  /** Like {@link #removeNode}, but also waits for the long cpu tasks of the last node. */
   RecoveryPlan removeNodeUnlessBusy(int longTasks, ClusterHealth health) {
     String last = seen.provisioned().nodes().getLast().name();
-    if (blockingTasksOf(last) > 0) {
-      return waitFor("waiting for " + blockingTasksOf(last) + " blocking tasks on " + last);
-    }
     return longTasks > 0
         ? waitFor("waiting for " + longTasks + " long tasks on " + last)
         : removeNode(health);
@@ -98,7 +133,10 @@ record DynamicNodeManager(ClusterSnapshot seen, String reason, boolean advising)
     if (size == 0 || (size >= target && size <= Math.max(target, seen.members().size()))) {
       return Optional.empty();
     }
-    List<String> awaited = size < target ? seen.silentMembers() : seen.unsettled();
+    if (size < target && !seen.seesMajority()) {
+      return Optional.of(waitForNodes(seen.unseen()));
+    }
+    List<String> awaited = size < target ? seen.silentMembers() : awaitedBeforeLowering();
     if (!awaited.isEmpty()) {
       return Optional.of(waitForNodes(awaited));
     }

@@ -1,6 +1,7 @@
 package io.cusinart.healing.plan;
 
 import io.cusinart.healing.internal.ClusterHealth;
+import io.cusinart.healing.internal.OpenOrders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,9 +22,10 @@ public final class RecoveryManager {
     return firstStep(
         seen,
         recent,
-        followRequest(seen, recent.health())
+        cancelOrder(seen, recent, false)
+            .or(() -> followRequest(seen, recent.orders(seen), recent.health()))
             .or(() -> scale(seen, recent, false))
-            .or(() -> followNodes(seen))
+            .or(() -> followNodes(seen, recent.orders(seen)))
             .or(() -> restoreCopies(seen, recent)));
   }
 
@@ -32,12 +34,13 @@ public final class RecoveryManager {
    * follow from it.
    */
   public static RecoveryPlan advise(ClusterSnapshot seen, ClusterHistory recent) {
-    return firstStep(seen, recent, scale(seen, recent, true));
+    return firstStep(
+        seen, recent, cancelOrder(seen, recent, true).or(() -> scale(seen, recent, true)));
   }
 
   private static RecoveryPlan firstStep(
       ClusterSnapshot seen, ClusterHistory recent, Optional<RecoveryPlan> afterRecovery) {
-    if (!seen.seesMajority()) {
+    if (!seen.seesMajority(recent.orders(seen))) {
       return withoutMajority(seen);
     }
     var plans = new ArrayList<>(recover(seen, recent));
@@ -62,8 +65,14 @@ public final class RecoveryManager {
 
   /** Like {@link #nextRequested(ClusterSnapshot)}, with the health of the workers. */
   public static Optional<RecoveryPlan> nextRequested(ClusterSnapshot seen, ClusterHealth health) {
-    return seen.seesMajority()
-        ? followRequest(seen, health).or(() -> followNodes(seen))
+    return nextRequested(seen, OpenOrders.UNKNOWN, health);
+  }
+
+  /** Like {@link #nextRequested(ClusterSnapshot, ClusterHealth)}, with the open orders. */
+  public static Optional<RecoveryPlan> nextRequested(
+      ClusterSnapshot seen, OpenOrders orders, ClusterHealth health) {
+    return seen.seesMajority(orders)
+        ? followRequest(seen, orders, health).or(() -> followNodes(seen, orders))
         : Optional.of(withoutMajority(seen));
   }
 
@@ -90,13 +99,22 @@ public final class RecoveryManager {
     return plans;
   }
 
-  private static Optional<RecoveryPlan> followRequest(ClusterSnapshot seen, ClusterHealth health) {
+  private static Optional<RecoveryPlan> cancelOrder(
+      ClusterSnapshot seen, ClusterHistory recent, boolean advising) {
+    return recent
+        .findReasonToCancel(seen)
+        .map(why -> new DynamicNodeManager(seen, recent.orders(seen), why, advising).cancelOrder());
+  }
+
+  private static Optional<RecoveryPlan> followRequest(
+      ClusterSnapshot seen, OpenOrders orders, ClusterHealth health) {
     int requested = seen.provisioned().requested();
     if (requested == 0 || requested == seen.provisioned().count()) {
       return Optional.empty();
     }
     var nodes =
-        new DynamicNodeManager(seen, "an operator has set the number of nodes to " + requested);
+        new DynamicNodeManager(
+            seen, orders, "an operator has set the number of nodes to " + requested);
     return Optional.of(
         requested > seen.provisioned().count() ? nodes.addNode() : nodes.removeNode(health));
   }
@@ -105,7 +123,7 @@ public final class RecoveryManager {
       ClusterSnapshot seen, ClusterHistory recent, boolean advising) {
     CapacityPlan capacity = recent.capacityPlan(seen);
     int count = seen.provisioned().count();
-    var nodes = new DynamicNodeManager(seen, capacity.reason(), advising);
+    var nodes = new DynamicNodeManager(seen, recent.orders(seen), capacity.reason(), advising);
     return switch (capacity) {
       case CapacityPlan.ScaleUp up when up.nodes() > count -> Optional.of(nodes.addNode());
       case CapacityPlan.ScaleDown down when down.nodes() == count - 1 ->
@@ -118,13 +136,15 @@ public final class RecoveryManager {
     };
   }
 
-  private static Optional<RecoveryPlan> followNodes(ClusterSnapshot seen) {
-    return new DynamicNodeManager(seen, "cluster.size follows the number of nodes").followNodes();
+  private static Optional<RecoveryPlan> followNodes(ClusterSnapshot seen, OpenOrders orders) {
+    return new DynamicNodeManager(seen, orders, "cluster.size follows the number of nodes")
+        .followNodes();
   }
 
   private static Optional<RecoveryPlan> restoreCopies(ClusterSnapshot seen, ClusterHistory recent) {
     return recent.hasNodeReturned() && seen.unsettled().isEmpty()
-        ? new DynamicNodeManager(seen, "a node has come back").replicateState(false)
+        ? new DynamicNodeManager(seen, recent.orders(seen), "a node has come back")
+            .replicateState(false)
         : Optional.empty();
   }
 }
