@@ -15,6 +15,15 @@ import java.util.function.Supplier;
 public record HealthReports(
     Supplier<List<HealthIssue>> reasons, PeerHealthReports others, InstantSource clock) {
 
+  /** The check that warns while a worker is to be removed once its long tasks have ended. */
+  public static final String RETIRING_CHECK = "retiring";
+
+  /** Tests if a worker, which may be this node, should get only the tasks that no other may run. */
+  public boolean isRetiring(long incarnation, boolean self) {
+    return (self ? reasons.get() : others.reasonsOf(incarnation))
+        .stream().anyMatch(each -> each.check().equals(RETIRING_CHECK));
+  }
+
   /** Returns this node's current report. */
   public HealthReport own() {
     return new HealthReport(clock.millis(), reasons.get());

@@ -199,7 +199,13 @@ final class SubmissionPath {
                 nodes,
                 metrics,
                 environment.askLoad(),
-                report -> reports.tell(new SubmitterActor.LoadArrived(report)),
+                report -> {
+                  long worker = report.incarnation();
+                  views.recordRetiring(
+                      worker,
+                      diagnostics.healthReports().isRetiring(worker, worker == self.incarnation()));
+                  reports.tell(new SubmitterActor.LoadArrived(report));
+                },
                 diagnostics.readinessReports()),
             (worker, timeout) ->
                 kernel.transport().enabled() && environment.answersCalls().test(worker)

@@ -77,9 +77,18 @@ record Candidates(
    * Returns all eligible nodes if there are few or if {@code all} is set, otherwise a random sample
    * of them plus the submitter's own node. Nodes that were already tried are eligible only if there
    * are no others: they may have rejected the task only because their queue was full. Nodes that
-   * report too little free heap are included if {@code all} is set or no other is untried.
+   * report too little free heap are included if {@code all} is set or no other is untried. Workers
+   * that wait for their removal are included only if there are no others.
    */
   static Candidates draw(
+      ClusterView view, TaskRequest request, boolean all, RandomGenerator random) {
+    Candidates drawn = drawEligible(view, request, all, random);
+    return view.retiring().isEmpty()
+        ? drawn
+        : drawn.preferring(node -> !view.retiring().contains(node.info().incarnation()));
+  }
+
+  private static Candidates drawEligible(
       ClusterView view, TaskRequest request, boolean all, RandomGenerator random) {
     if (anyNodeMayRun(view, request)) {
       boolean everyone = all || view.upCount() <= ALL_UP_TO;

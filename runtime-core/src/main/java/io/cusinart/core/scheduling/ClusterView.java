@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ public final class ClusterView {
 
   private final int processors;
   private final long leastHeapFreeBytes;
+  private final Set<Long> retiring;
 
   /**
    * The sorted incarnations of {@link #up}. Only retries need them, so the first one fills this.
@@ -49,6 +51,12 @@ public final class ClusterView {
    * @param self the name of the submitter's own node, if that is a worker
    */
   public ClusterView(List<NodeView> nodes, Optional<NodeId> self) {
+    this(nodes, self, Set.of());
+  }
+
+  /** Creates a view in which the workers with these incarnations wait for their removal. */
+  public ClusterView(List<NodeView> nodes, Optional<NodeId> self, Set<Long> retiring) {
+    this.retiring = Set.copyOf(retiring);
     var sorted = new ArrayList<>(nodes);
     sorted.sort(BY_ID);
     this.nodes = List.copyOf(sorted);
@@ -134,6 +142,11 @@ public final class ClusterView {
   /** Returns the workers that are up, in the order of {@link #nodes}. */
   List<NodeView> allUp() {
     return allUp;
+  }
+
+  /** Returns the incarnations of the workers that wait for their removal. */
+  Set<Long> retiring() {
+    return retiring;
   }
 
   /** Returns the index of the submitter's own node among the workers that are up, or -1. */

@@ -22,8 +22,9 @@ public final class RecallPolicy {
     this.windows = windows;
     for (int i = 0; i < view.upCount(); i++) {
       long incarnation = view.up(i).info().incarnation();
-      if (windows.pool(incarnation, false).idle() > 0
-          || windows.pool(incarnation, true).idle() > 0) {
+      boolean hasIdleThread =
+          windows.pool(incarnation, false).idle() > 0 || windows.pool(incarnation, true).idle() > 0;
+      if (hasIdleThread && !view.retiring().contains(incarnation)) {
         idle.add(view.up(i));
       }
     }

@@ -60,6 +60,7 @@ public final class ClusterViewBuilder {
 
   private final Map<Long, Long> roundTrips = new ConcurrentHashMap<>();
   private final Set<Long> ready = ConcurrentHashMap.newKeySet();
+  private final Set<Long> retiring = ConcurrentHashMap.newKeySet();
   private volatile Snapshot snapshot = new Snapshot(ClusterView.EMPTY, Map.of());
   private volatile Set<Long> interrupted = Set.of();
   private Optional<NodeId> selfAsWorker = Optional.empty();
@@ -90,6 +91,7 @@ public final class ClusterViewBuilder {
     replaceMembers(fresh.values());
     roundTrips.keySet().retainAll(fresh.keySet());
     ready.retainAll(fresh.keySet());
+    retiring.retainAll(fresh.keySet());
     rebuild(fresh);
     return changes;
   }
@@ -163,6 +165,11 @@ public final class ClusterViewBuilder {
     ready.add(incarnation);
   }
 
+  /** Records for the next view whether a worker waits for its removal. Thread-safe. */
+  public void recordRetiring(long incarnation, boolean isRetiring) {
+    var _ = isRetiring ? retiring.add(incarnation) : retiring.remove(incarnation);
+  }
+
   /** Returns whether a worker has been ready since its start. Thread-safe. */
   boolean isReady(long incarnation) {
     return ready.contains(incarnation);
@@ -216,7 +223,8 @@ public final class ClusterViewBuilder {
 
   private void rebuild(Map<Long, NodeInfo> members) {
     unpublishedReports = 0;
-    snapshot = new Snapshot(new ClusterView(List.copyOf(loads.values()), selfAsWorker), members);
+    var view = new ClusterView(List.copyOf(loads.values()), selfAsWorker, retiring);
+    snapshot = new Snapshot(view, members);
   }
 
   private NodeView withLoad(NodeInfo node) {
