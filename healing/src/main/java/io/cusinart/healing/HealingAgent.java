@@ -22,6 +22,7 @@ final class HealingAgent {
 
   private final Membership membership;
   private final NodeControl node;
+  private final RetirementNotice retirement;
   private final JoinedWorkers joined = new JoinedWorkers();
 
   private Optional<PeerId> redirected = Optional.empty();
@@ -31,7 +32,8 @@ final class HealingAgent {
   /** The age of the pools when this worker was first seen to need a restart, if it needs one. */
   private long sickSinceAgeNanos = Long.MAX_VALUE;
 
-  HealingAgent(Membership membership, NodeControl node) {
+  HealingAgent(Membership membership, NodeControl node, RetirementNotice retirement) {
+    this.retirement = retirement;
     this.membership = membership;
     this.node = node;
   }
@@ -64,12 +66,20 @@ final class HealingAgent {
   /** Carries out a request and returns its reply. May block while a setting is stored. */
   Record replyTo(PeerId from, HealingRequest request) {
     return switch (request) {
-      case HealingRequest.CountLongTasks _ -> new HealingRequest.LongTasks(node.countLongTasks());
+      case HealingRequest.CountLongTasks(long retireMillis) -> countLongTasks(retireMillis);
       case HealingRequest.Report report when report.detailed() ->
           new HealingRequest.DetailedReport(
               handleRequest(from, request), readCondition(), node.blockingShare(), listJoined());
       default -> handleRequest(from, request);
     };
+  }
+
+  private HealingRequest.LongTasks countLongTasks(long retireMillis) {
+    int count = node.countLongTasks();
+    if (count > 0 || node.countLongBlockingTasks() > 0) {
+      retirement.renew(retireMillis);
+    }
+    return new HealingRequest.LongTasks(count);
   }
 
   JoinedWorkers joined() {

@@ -162,11 +162,13 @@ final class HealingAgents {
   /**
    * Returns the number of long tasks on a node, or 0 if it does not tell, as one of an earlier
    * release. Blocks.
+   *
+   * @param retirement the time for which other workers are preferred if it has any
    */
-  int countLongTasks(ClusterSnapshot seen, String node) {
+  int countLongTasks(ClusterSnapshot seen, String node, Duration retirement) {
     return seen.reportOf(node)
         .map(report ->
-            call(report.peer(node), new HealingRequest.CountLongTasks())
+            call(report.peer(node), new HealingRequest.CountLongTasks(retirement.toMillis()))
                 .handle(
                     (reply, _) -> reply instanceof HealingRequest.LongTasks(int count) ? count : 0)
                 .join())

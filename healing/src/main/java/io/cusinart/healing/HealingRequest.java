@@ -74,8 +74,13 @@ sealed interface HealingRequest {
    */
   record HandOver() implements HealingRequest {}
 
-  /** Asks the worker for its {@link LongTasks}. */
-  record CountLongTasks() implements HealingRequest {}
+  /**
+   * Asks the worker for its {@link LongTasks}.
+   *
+   * @param retireMillis the time for which it shows the {@link RetirementNotice} if it has long
+   *     tasks in any pool; a worker of an earlier release ignores it
+   */
+  record CountLongTasks(long retireMillis) implements HealingRequest {}
 
   /** The number of running tasks that a worker would probably have to cancel if it stopped. */
   record LongTasks(int count) {}

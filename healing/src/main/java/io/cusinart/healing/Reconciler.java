@@ -40,6 +40,7 @@ final class Reconciler implements Registration {
   private static final Duration WHILE_UNDER_WAY = Duration.ofMillis(500);
   private static final Duration AFTER_MISSING_REPORT = Duration.ofSeconds(1);
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
+  private static final int RETIREMENT_CYCLES = 3;
 
   /** A plan, and whether the mode allows its step. */
   private record Verdict(RecoveryPlan plan, boolean acts) {}
@@ -171,7 +172,8 @@ final class Reconciler implements Registration {
     ClusterHealth health = observed.health();
     List<HealthEvent> problems = addToHistory(observed);
     if (wantsToShrink()) {
-      setLongTasks(agents.countLongTasks(seen, seen.provisioned().nodes().getLast().name()));
+      String last = seen.provisioned().nodes().getLast().name();
+      setLongTasks(agents.countLongTasks(seen, last, retirementOf(last, health)));
     }
     if (settings.get().mode() != Mode.OFF) {
       events.updateProblems(problems, seen, health);
@@ -192,6 +194,13 @@ final class Reconciler implements Registration {
         && handover.isEmpty()
         && !closed
         && beginStep(step.get(), verdict.plan().reason(), seen);
+  }
+
+  /** A node that is kept for its data goes on running the tasks that read it. */
+  private Duration retirementOf(String node, ClusterHealth health) {
+    return settings.get().mode() == Mode.ACT && health.findObstacleToRemoving(node).isEmpty()
+        ? settings.get().interval().multipliedBy(RETIREMENT_CYCLES)
+        : Duration.ZERO;
   }
 
   private boolean beginStep(RecoveryStep step, String reason, ClusterSnapshot seen) {

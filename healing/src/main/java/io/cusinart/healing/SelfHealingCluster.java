@@ -5,6 +5,7 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.core.console.AtomicSettings;
 import io.cusinart.core.console.LiveSetting;
 import io.cusinart.core.console.RecordConfigurator;
+import io.cusinart.core.health.HealthReports;
 import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.node.NodeControl;
@@ -44,7 +45,8 @@ public final class SelfHealingCluster implements AutoCloseable {
       NodeControl node,
       NodeProvisioner provisioner,
       Supplier<HealingSettings> settings) {
-    this.agent = new HealingAgent(services.membership(), node);
+    var retirement = new RetirementNotice(services.scheduler()::nanoTime);
+    this.agent = new HealingAgent(services.membership(), node, retirement);
     var peers = services.peers().register(HealingRequest.PROTOCOL, new RequestHandler());
     this.agents = new HealingAgents(services, agent, peers);
     this.reconciler = new Reconciler(services, agents, provisioner, settings);
@@ -58,6 +60,7 @@ public final class SelfHealingCluster implements AutoCloseable {
             peers,
             services.membership().onChange(agent.joined()::add),
             services.admin().register(SERVICE, verbs),
+            services.addHealthCheck(HealthReports.RETIRING_CHECK, retirement::findIssue),
             services.addHealthCheck(SERVICE, reconciler::findIssue)));
     registrations.add(services.beforeLeaving(this::close));
     reconciler.scheduleCycle(Duration.ofSeconds(1));

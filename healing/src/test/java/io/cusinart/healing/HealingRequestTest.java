@@ -52,7 +52,12 @@ final class HealingRequestTest {
   @Test
   void requestForLongTasksKeepsItsBytes() throws InterruptedException {
     assertGoldenAndFuzz(
-        HealingRequest.PROTOCOL.requests(), new HealingRequest.CountLongTasks(), "08091202bfff");
+        HealingRequest.PROTOCOL.requests(),
+        new HealingRequest.CountLongTasks(2),
+        "08091210bf6c7265746972654d696c6c697302ff");
+    var earlier = new ProtobufReader(HexFormat.of().parseHex("08091202bfff"));
+    assertThat(HealingRequest.PROTOCOL.requests().read(earlier))
+        .isEqualTo(new HealingRequest.CountLongTasks(0));
   }
 
   @Test

@@ -96,6 +96,40 @@ final class ReconcilerHealthTest {
     assertThat(platform.applied).containsExactly("RemoveNode node-4");
   }
 
+  private static boolean isRetiring(SimulatedPlatform platform) {
+    return platform.worker(4).node.healthIssues().stream()
+        .anyMatch(each -> each.check().equals("retiring"));
+  }
+
+  @Test
+  void aNodeIsRetiringOnlyWhileItsLongTasksAloneKeepIt() {
+    var platform = new SimulatedPlatform(4, ACT + "\nscaling.max = 4");
+    platform.worker(4).longTasks = 1;
+    platform.worker(4).losses = List.of("it holds a cached dataset");
+    platform.advance(100);
+    assertThat(isRetiring(platform)).isFalse();
+
+    platform.worker(4).losses = List.of();
+    platform.advance(10);
+    assertThat(isRetiring(platform)).isTrue();
+
+    platform.busyProcessors = 6;
+    platform.advance(40);
+    assertThat(isRetiring(platform)).isFalse();
+  }
+
+  @Test
+  void longBlockingTasksMakeANodeRetireButNotInModeAdvise() {
+    for (String mode : List.of("act", "advise")) {
+      var platform = new SimulatedPlatform(4, ACT.replace("act", mode));
+      platform.worker(4).blockingTasks = 1;
+      platform.worker(4).longBlockingTasks = 1;
+      platform.advance(100);
+
+      assertThat(isRetiring(platform)).isEqualTo(mode.equals("act"));
+    }
+  }
+
   @Test
   void anOperatorsRequestWaitsOnlyForLongBlockingTasks() {
     var platform = new SimulatedPlatform(3, "");

@@ -180,7 +180,7 @@ final class SimulatedPlatform implements NodeProvisioner {
     /** Makes this process reply as those of earlier releases do, without its condition. */
     void replyAsEarlierRelease() {
       healing.close();
-      var agent = new HealingAgent(this, this);
+      var agent = new HealingAgent(this, this, new RetirementNotice(() -> 0));
       var _ =
           node.services()
               .peers()
