@@ -65,6 +65,21 @@ final class OpenOrdersTest {
   }
 
   @Test
+  void aLaterNodeThatHasStartedIsRemovedFirstAndOnlyIfTheOthersThatRunSuffice() {
+    var platform = withTwoOrders(3, Phase.STARTING);
+    platform.workersBeforeOrders = 3;
+    platform.startOrder();
+    platform.busyProcessors = 4.5;
+    platform.advance(600);
+    assertThat(platform.applied).isEmpty();
+
+    platform.busyProcessors = 0;
+    platform.advance(200);
+    assertThat(platform.applied).containsExactly("RemoveNode node-4", "RemoveNode node-5");
+    assertSize(platform, 3);
+  }
+
+  @Test
   void aSlowSecondNodeIsAwaitedAlthoughTheFirstIsNoMajority() {
     var platform = new SimulatedPlatform(1, ACT + "scaling.min = 2");
     platform.withoutCapacity = Optional.of(Phase.STARTING);

@@ -55,6 +55,9 @@ final class SimulatedPlatform implements NodeProvisioner {
   /** The nodes that were added and have not started. */
   final List<ProvisionedNode> orders = new ArrayList<>();
 
+  /** The position of the orders among the nodes, since a later order may start first. */
+  int workersBeforeOrders = Integer.MAX_VALUE;
+
   boolean restartsByExit;
   String missingCopies = "";
 
@@ -103,7 +106,8 @@ final class SimulatedPlatform implements NodeProvisioner {
         workers.stream()
             .map(
                 each -> new ProvisionedNode(each.name(), each.phase, each.restarts, each.restarts));
-    List<ProvisionedNode> nodes = Stream.concat(started, orders.stream()).toList();
+    var nodes = new ArrayList<>(started.toList());
+    nodes.addAll(Math.min(nodes.size(), workersBeforeOrders), orders);
     return new ProvisionedNodes(Long.toString(version), nodes, 0, requested, restartsByExit);
   }
 
