@@ -81,11 +81,13 @@ final class OpenOrdersTest {
 
   @Test
   void aSlowSecondNodeIsAwaitedAlthoughTheFirstIsNoMajority() {
-    var platform = new SimulatedPlatform(1, ACT + "scaling.min = 2");
+    var platform = new SimulatedPlatform(1, ACT + "scaling.min = 1");
     platform.withoutCapacity = Optional.of(Phase.STARTING);
+    platform.busyProcessors = 2;
     platform.advance(900);
 
     assertThat(platform.applied).containsExactly("AddNode");
+    assertThat(platform.orders).hasSize(1);
   }
 
   @Test
@@ -163,14 +165,14 @@ final class OpenOrdersTest {
   }
 
   @Test
-  void anIsolatedLeaderDoesNotTakeTheOthersForOrdersEvenAfterItsRestart() {
+  void anIsolatedLeaderTakesNoStepAndKeepsItsSize() {
     var platform = withTwoOrders(3, Phase.STARTING);
     platform.restartsByExit = true;
-    platform.worker(1).restart();
+    platform.worker(1).events.clear();
     platform.cluster.isolate(platform.worker(1).node);
     platform.advance(600);
 
-    assertThat(platform.worker(1).eventsOf("step")).hasSize(6);
+    assertThat(platform.worker(1).eventsOf("step")).isEmpty();
     assertThat(platform.worker(1).size).isEqualTo(5);
   }
 
