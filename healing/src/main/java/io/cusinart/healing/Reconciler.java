@@ -173,7 +173,7 @@ final class Reconciler implements Registration {
     List<HealthEvent> problems = addToHistory(observed);
     if (wantsToShrink()) {
       String last = seen.provisioned().nodes().getLast().name();
-      setLongTasks(agents.countLongTasks(seen, last, retirementOf(last, health)));
+      setLongTasks(agents.countLongTasks(seen, last, retirementOf(seen)));
     }
     if (settings.get().mode() != Mode.OFF) {
       events.updateProblems(problems, seen, health);
@@ -197,8 +197,8 @@ final class Reconciler implements Registration {
   }
 
   /** A node that is kept for its data goes on running the tasks that read it. */
-  private Duration retirementOf(String node, ClusterHealth health) {
-    return settings.get().mode() == Mode.ACT && health.findObstacleToRemoving(node).isEmpty()
+  private synchronized Duration retirementOf(ClusterSnapshot seen) {
+    return settings.get().mode() == Mode.ACT && history.plansToRemoveLast(seen)
         ? settings.get().interval().multipliedBy(RETIREMENT_CYCLES)
         : Duration.ZERO;
   }

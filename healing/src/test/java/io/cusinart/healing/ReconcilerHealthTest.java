@@ -119,6 +119,17 @@ final class ReconcilerHealthTest {
   }
 
   @Test
+  void aNodeThatStaysDoesNotRetireByThePlanThatRemovedAnother() {
+    var platform = new SimulatedPlatform(4, ACT);
+    platform.worker(3).longTasks = 1;
+    for (int second = 0; second < 100; second++) {
+      platform.advance(1);
+      assertThat(platform.worker(3).node.healthIssues()).isEmpty();
+    }
+    assertThat(platform.applied).containsExactly("RemoveNode node-4");
+  }
+
+  @Test
   void longBlockingTasksMakeANodeRetireButNotInModeAdvise() {
     for (String mode : List.of("act", "advise")) {
       var platform = new SimulatedPlatform(4, ACT.replace("act", mode));

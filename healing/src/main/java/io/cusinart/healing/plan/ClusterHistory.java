@@ -137,6 +137,12 @@ public final class ClusterHistory {
     return planForLoad() instanceof CapacityPlan.ScaleDown;
   }
 
+  /** Like {@link #wantsToShrink}, unless that node must be kept or has already been removed. */
+  public boolean plansToRemoveLast(ClusterSnapshot seen) {
+    return capacityPlan(seen) instanceof CapacityPlan.ScaleDown down
+        && down.nodes() == seen.provisioned().count() - 1;
+  }
+
   /** Sets how many tasks on the last node would have to start again if it were removed. */
   public void setLongTasks(int count) {
     longTasks = count;
