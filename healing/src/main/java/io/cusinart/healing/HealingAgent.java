@@ -74,9 +74,12 @@ final class HealingAgent {
     };
   }
 
+  /** Until new tasks stay away, any task counts, since it may be too young to look long. */
   private HealingRequest.LongTasks countLongTasks(long retireMillis) {
-    int count = node.countLongTasks();
-    if (count > 0 || node.countLongBlockingTasks() > 0) {
+    int running = node.countRunningTasks();
+    boolean begins = retireMillis > 0 && retirement.findIssue().isEmpty();
+    int count = begins ? running : node.countLongTasks();
+    if (running > 0) {
       retirement.renew(retireMillis);
     }
     return new HealingRequest.LongTasks(count);

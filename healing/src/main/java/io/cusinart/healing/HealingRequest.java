@@ -77,8 +77,8 @@ sealed interface HealingRequest {
   /**
    * Asks the worker for its {@link LongTasks}.
    *
-   * @param retireMillis the time for which it shows the {@link RetirementNotice} if it has long
-   *     tasks in any pool; a worker of an earlier release ignores it
+   * @param retireMillis the time for which it shows the {@link RetirementNotice} if it runs tasks;
+   *     a worker of an earlier release ignores it
    */
   record CountLongTasks(long retireMillis) implements HealingRequest {}
 

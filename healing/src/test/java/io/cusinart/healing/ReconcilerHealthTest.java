@@ -96,9 +96,17 @@ final class ReconcilerHealthTest {
     assertThat(platform.applied).containsExactly("RemoveNode node-4");
   }
 
-  private static boolean isRetiring(SimulatedPlatform platform) {
-    return platform.worker(4).node.healthIssues().stream()
-        .anyMatch(each -> each.check().equals("retiring"));
+  @Test
+  void aNodeWithYoungTasksRetiresBeforeItIsRemoved() {
+    var platform = new SimulatedPlatform(4, ACT);
+    SimulatedPlatform.Worker last = platform.worker(4);
+    last.shortTasks = 1;
+    for (int second = 0; second < 100 && !last.isRetiring(); second++) {
+      platform.advance(1);
+      assertThat(platform.applied).isEmpty();
+    }
+    platform.advance(10);
+    assertThat(platform.applied).containsExactly("RemoveNode node-4");
   }
 
   @Test
@@ -107,15 +115,15 @@ final class ReconcilerHealthTest {
     platform.worker(4).longTasks = 1;
     platform.worker(4).losses = List.of("it holds a cached dataset");
     platform.advance(100);
-    assertThat(isRetiring(platform)).isFalse();
+    assertThat(platform.worker(4).isRetiring()).isFalse();
 
     platform.worker(4).losses = List.of();
     platform.advance(10);
-    assertThat(isRetiring(platform)).isTrue();
+    assertThat(platform.worker(4).isRetiring()).isTrue();
 
     platform.busyProcessors = 6;
     platform.advance(40);
-    assertThat(isRetiring(platform)).isFalse();
+    assertThat(platform.worker(4).isRetiring()).isFalse();
   }
 
   @Test
@@ -137,7 +145,7 @@ final class ReconcilerHealthTest {
       platform.worker(4).longBlockingTasks = 1;
       platform.advance(100);
 
-      assertThat(isRetiring(platform)).isEqualTo(mode.equals("act"));
+      assertThat(platform.worker(4).isRetiring()).isEqualTo(mode.equals("act"));
     }
   }
 

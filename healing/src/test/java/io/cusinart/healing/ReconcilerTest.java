@@ -293,6 +293,7 @@ final class ReconcilerTest {
   }
 
   private static void runBlockingTasks(SimulatedPlatform platform, int tasks, double share) {
+    platform.submittersSpareRetiring = true;
     for (SimulatedPlatform.Worker each : platform.workers) {
       each.blockingTasks = tasks;
       each.blockingShare = share;
@@ -300,10 +301,9 @@ final class ReconcilerTest {
   }
 
   @Test
-  void aNodeIsNotRemovedWhileItRunsLongBlockingTasks() {
+  void aNodeIsNotRemovedWhileItRunsBlockingTasks() {
     var platform = new SimulatedPlatform(4, ACT);
     platform.worker(4).blockingTasks = 200;
-    platform.worker(4).longBlockingTasks = 200;
     platform.advance(200);
     assertThat(platform.applied).isEmpty();
     assertThat(platform.worker(2).healing.status().reason())

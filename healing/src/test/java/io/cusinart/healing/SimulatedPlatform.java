@@ -58,6 +58,9 @@ final class SimulatedPlatform implements NodeProvisioner {
   /** The position of the orders among the nodes, since a later order may start first. */
   int workersBeforeOrders = Integer.MAX_VALUE;
 
+  /** Whether the blocking tasks of a retiring worker end, because it gets no new ones. */
+  boolean submittersSpareRetiring;
+
   boolean restartsByExit;
   String missingCopies = "";
 
@@ -87,6 +90,9 @@ final class SimulatedPlatform implements NodeProvisioner {
     for (int second = 0; second < seconds; second++) {
       cluster.advance(Duration.ofSeconds(1));
       workers.forEach(Worker::continueStart);
+      workers.stream()
+          .filter(each -> submittersSpareRetiring && each.isRetiring())
+          .forEach(each -> each.blockingTasks = 0);
     }
   }
 
@@ -152,6 +158,7 @@ final class SimulatedPlatform implements NodeProvisioner {
     boolean stuck;
     int blockingTasks;
     double blockingShare;
+    int shortTasks;
     int longTasks;
     int longBlockingTasks;
 
@@ -227,6 +234,10 @@ final class SimulatedPlatform implements NodeProvisioner {
       return node.id().value();
     }
 
+    boolean isRetiring() {
+      return node.healthIssues().stream().anyMatch(each -> each.check().equals("retiring"));
+    }
+
     List<String> eventsOf(String kind) {
       return events.stream()
           .filter(each -> each.startsWith(kind + " "))
@@ -297,7 +308,7 @@ final class SimulatedPlatform implements NodeProvisioner {
 
     @Override
     public int countRunningTasks() {
-      return longTasks;
+      return longTasks + blockingTasks + shortTasks;
     }
 
     @Override

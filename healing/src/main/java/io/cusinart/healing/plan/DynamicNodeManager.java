@@ -111,9 +111,15 @@ record DynamicNodeManager(
     return seen.reportOf(node).map(each -> each.usage().blockingTasks()).orElse(0);
   }
 
-  /** Like {@link #removeNode}, but also waits for the long cpu tasks of the last node. */
+  /**
+   * Like {@link #removeNode}, but also waits for the long tasks of the last node, and for all its
+   * blocking tasks, whose predictions are unreliable. The node gets no new ones meanwhile.
+   */
   RecoveryPlan removeNodeUnlessBusy(int longTasks, ClusterHealth health) {
     String last = seen.provisioned().nodes().getLast().name();
+    if (blockingTasksOf(last) > 0) {
+      return waitFor("waiting for " + blockingTasksOf(last) + " blocking tasks on " + last);
+    }
     return longTasks > 0
         ? waitFor("waiting for " + longTasks + " long tasks on " + last)
         : removeNode(health);
