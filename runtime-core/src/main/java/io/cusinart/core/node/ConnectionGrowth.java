@@ -1,8 +1,8 @@
 package io.cusinart.core.node;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValue;
 import io.cusinart.core.internal.programs.DescriptorTable;
+import io.cusinart.core.settings.ReferenceConf;
 
 /** Tells the transport the size of the cluster, and whether its limit is the default. Stateless. */
 final class ConnectionGrowth {
@@ -16,16 +16,12 @@ final class ConnectionGrowth {
     LiveSettings live = node.live();
     boolean unset =
         config.hasPath(SETTING)
-            && isReference(config.getValue(SETTING))
+            && ReferenceConf.isDefault(config, SETTING)
             && config.getInt(SETTING) == live.kernel().transport().maxAccepted();
     node.streams()
         .growLimits(
             () -> node.membership().now().nodes().size(),
             () -> unset && live.configurators().findChanged("TCP", "MaxConnections").isEmpty(),
             () -> new DescriptorTable().limit());
-  }
-
-  private static boolean isReference(ConfigValue value) {
-    return value.origin().description().contains("reference.conf");
   }
 }
