@@ -26,7 +26,7 @@ final class OpenWindows {
     this.lane = lane;
   }
 
-  /** Returns the workers that are up and have capacity, in the order of the view. */
+  /** Returns the workers that have capacity and are not retiring, in the order of the view. */
   @SuppressWarnings("ReferenceEquality") // The indexes belong to one instance.
   synchronized List<NodeView> find(ClusterView latest) {
     if (latest != view) {
@@ -37,7 +37,10 @@ final class OpenWindows {
     for (int i = open.nextSetBit(0); i >= 0 && i < view.upCount(); i = open.nextSetBit(i + 1)) {
       int index = i;
       NodeView node = view.up(index);
-      if (windows.hasCapacity(node, lane) || !windows.awaitCapacity(node, lane, () -> add(index))) {
+      if (view.retiring().contains(node.info().incarnation())) {
+        open.clear(index);
+      } else if (windows.hasCapacity(node, lane)
+          || !windows.awaitCapacity(node, lane, () -> add(index))) {
         found.add(node);
       } else {
         open.clear(index);

@@ -155,6 +155,15 @@ final class LargeClusterTest {
     assertThat(submitter.fill(TASK)).hasSize(2 * WORKERS - 2).doesNotContain(7L);
   }
 
+  @Test
+  void aRetiringWorkerGetsNoTaskWhileAllOthersAreFull() {
+    submitter.views.recordRetiring(7, true);
+    reportProcessors(7, 2);
+    sweep(1);
+
+    assertThat(submitter.fill(TASK)).hasSize(2 * WORKERS - 2).doesNotContain(7L);
+  }
+
   /** Submits inputs of 8 MiB until the engine makes their job wait. */
   private int submitLargeInputs() {
     EncodedTask task = SteppedSubmitter.task(NAME, 8 << 20, Target.anywhere());
