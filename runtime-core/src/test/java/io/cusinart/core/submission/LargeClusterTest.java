@@ -28,7 +28,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class LargeClusterTest {
 
   private static final int WORKERS = 200;
-  private static final Runnable IGNORED = () -> {};
 
   @RegisterExtension final LogRecorder log = new LogRecorder(TaskWarnings.class.getName());
 
@@ -47,7 +46,7 @@ final class LargeClusterTest {
   }
 
   private JobWindow windowOf(boolean blocking) {
-    return submitter.tasks.jobWindows().window(blocking, IGNORED);
+    return submitter.tasks.jobWindows().window(blocking, () -> {});
   }
 
   @Test
@@ -168,7 +167,7 @@ final class LargeClusterTest {
   private int submitLargeInputs() {
     EncodedTask task = SteppedSubmitter.task(NAME, 8 << 20, Target.anywhere());
     PendingTask.Terms terms = SweepFixture.termsOf(TaskGroup.Kind.MAP);
-    while (submitter.tasks.hasCapacity(IGNORED)) {
+    while (submitter.tasks.hasCapacity(() -> {})) {
       submitter.tasks.submit(submitter.create(task, terms));
     }
     return submitter.tasks.tasksOut();
