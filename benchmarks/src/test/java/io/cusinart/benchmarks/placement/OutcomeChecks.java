@@ -44,7 +44,7 @@ final class OutcomeChecks {
   /**
    * Returns the starts that count, which for a repeatable task are those that no drain has ended.
    */
-  private static long countStarts(InputRun input) {
+  private static int countStarts(InputRun input) {
     boolean repeatable = attemptsOf(input.job.plan.options()) > 1;
     return input.starts.size() - (repeatable ? input.drainedAttempts : 0);
   }
