@@ -142,9 +142,8 @@ record Candidates(
     return areMany(view, request) ? evenlySpaced(view, VISITED_UP_TO).toList() : view.allUp();
   }
 
-  /** Returns a systematic sample of at most this many of the workers that are up. */
-  static Stream<NodeView> evenlySpaced(ClusterView view, int most) {
-    int size = Math.min(most, view.upCount());
+  /** Returns a systematic sample of the workers that are up, of which there must be more. */
+  static Stream<NodeView> evenlySpaced(ClusterView view, int size) {
     return IntStream.range(0, size).mapToObj(i -> view.up(i * view.upCount() / size));
   }
 

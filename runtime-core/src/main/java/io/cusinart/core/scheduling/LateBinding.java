@@ -218,13 +218,16 @@ public final class LateBinding {
       if (health == null) {
         return new Candidates(open, false);
       }
-      List<NodeView> full =
-          Candidates.evenlySpaced(view, FULL_PER_OPEN * (open.size() + 1))
-              .filter(node -> !windows.hasCapacity(node, lane))
-              .filter(node -> health.standing(node.info().incarnation()) == Standing.HEALTHY)
-              .toList();
-      if (full.size() > open.size()) {
-        return new Candidates(Stream.concat(open.stream(), full.stream()).toList(), false);
+      int examined = FULL_PER_OPEN * (open.size() + 1);
+      if (examined < view.upCount()) {
+        List<NodeView> full =
+            Candidates.evenlySpaced(view, examined)
+                .filter(node -> !windows.hasCapacity(node, lane))
+                .filter(node -> health.standing(node.info().incarnation()) == Standing.HEALTHY)
+                .toList();
+        if (full.size() > open.size()) {
+          return new Candidates(Stream.concat(open.stream(), full.stream()).toList(), false);
+        }
       }
     }
     return Candidates.draw(view, request, true, random);
