@@ -32,7 +32,7 @@ final class PacedRequestsTest {
   /** Four times the longest simulated latency. */
   private static final Duration TWO_ROUND_TRIPS = Duration.ofMillis(2);
 
-  private static final class Workers {
+  private static final class WritingCluster {
     final SimulatedCluster cluster;
     final SimulatedReplicas replicas;
     final List<SessionReplica> sessions;
@@ -43,7 +43,7 @@ final class PacedRequestsTest {
     long staleReads;
     long delayed;
 
-    Workers(int size) {
+    WritingCluster(int size) {
       cluster = new SimulatedCluster(size, 1);
       cluster.setLatency(Duration.ZERO, TWO_ROUND_TRIPS.dividedBy(4));
       replicas =
@@ -119,7 +119,7 @@ final class PacedRequestsTest {
 
   @Test
   void tasksThatWaitForManyWritersMakeFewRequestsAndSeeAllWrites() {
-    var workers = new Workers(LARGE);
+    var workers = new WritingCluster(LARGE);
 
     assertThat(workers.run(/* ordered= */ true)).isLessThan(26);
     assertThat(workers.staleReads).isZero();
@@ -128,7 +128,7 @@ final class PacedRequestsTest {
 
   @Test
   void sustainedWritesReachAllWorkersWithFewRequestsAndTheirTimersEnd() {
-    var workers = new Workers(LARGE);
+    var workers = new WritingCluster(LARGE);
 
     assertThat(workers.run(/* ordered= */ false)).isLessThan(3.5);
     assertThat(
@@ -138,7 +138,7 @@ final class PacedRequestsTest {
 
   @Test
   void smallClusterDelaysNoTask() {
-    var workers = new Workers(PacedRequests.PER_TASK + 1);
+    var workers = new WritingCluster(PacedRequests.PER_TASK + 1);
     var _ = workers.run(/* ordered= */ true);
 
     assertThat(workers.delayed).isZero();
@@ -147,7 +147,7 @@ final class PacedRequestsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void removalIsSeenBeforeTheTurnOfAChangeThatItDependsOn(boolean removedBefore) {
-    var workers = new Workers(PacedRequests.PER_TASK + 2);
+    var workers = new WritingCluster(PacedRequests.PER_TASK + 2);
     var register = new EntryKey(VISITS.name(), 5);
     Consumer<DeltaBuilder> put = builder -> builder.put(register, new EncodedValue(new byte[1]));
     Consumer<DeltaBuilder> remove = builder -> builder.remove(register);
@@ -166,7 +166,7 @@ final class PacedRequestsTest {
 
   @Test
   void occasionalWritesOfALargeClusterAreNotDelayed() {
-    var workers = new Workers(LARGE);
+    var workers = new WritingCluster(LARGE);
     workers.replicas.running().forEach(each -> workers.cluster.await(workers.write(each)));
 
     workers.cluster.await(workers.catchUpAndWrite(0));
