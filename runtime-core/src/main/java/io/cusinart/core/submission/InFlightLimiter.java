@@ -40,7 +40,7 @@ final class InFlightLimiter {
   /** A {@code map} may use three quarters of these, which covers its window of two per slot. */
   private static final int TASKS_PER_SLOT = 3;
 
-  /** A pending task needs about an eighth of this, in addition to its encoded bytes. */
+  /** Leaves most of the heap to the program: a held task needs about 1 KiB and its input. */
   private static final long HEAP_BYTES_PER_TASK = 16 * 1_024;
 
   private final SubmissionSettings settings;
