@@ -74,7 +74,10 @@ final class HealingAgent {
     };
   }
 
-  /** Until new tasks stay away, any task counts, since it may be too young to look long. */
+  /**
+   * Counts the long tasks. When a retirement begins, it counts all running tasks, because one that
+   * has just started may turn out to be long.
+   */
   private HealingRequest.LongTasks countLongTasks(long retireMillis) {
     int running = node.countRunningTasks();
     boolean begins = retireMillis > 0 && retirement.findIssue().isEmpty();
@@ -89,7 +92,7 @@ final class HealingAgent {
     return joined;
   }
 
-  /** While the cluster is complete, the leader needs no list. */
+  /** Returns the workers that have joined; empty if none is missing, since no order is open. */
   private List<String> listJoined() {
     MembershipView view = membership.now();
     return view.others().size() + 1 < view.expectedWorkers() ? joined.list() : List.of();

@@ -58,7 +58,7 @@ final class SimulatedPlatform implements NodeProvisioner {
   /** The position of the orders among the nodes, since a later order may start first. */
   int workersBeforeOrders = Integer.MAX_VALUE;
 
-  /** Whether the blocking tasks of a retiring worker end, because it gets no new ones. */
+  /** True if submitters send a retiring worker no new blocking tasks, so that its own end. */
   boolean submittersSpareRetiring;
 
   boolean restartsByExit;

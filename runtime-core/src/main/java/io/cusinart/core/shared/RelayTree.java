@@ -29,7 +29,7 @@ final class RelayTree {
   /** The number of workers that read from one relay while none has failed. */
   static final int FAN_OUT = 4;
 
-  /** Whether each reader may serve others, in the order of their first requests. */
+  /** The readers in the order of their first requests; true for those that may serve others. */
   private final SequencedMap<Long, Boolean> serving = new LinkedHashMap<>();
 
   /** Returns whether a value of this size is worth passing on among this many workers. */
