@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -150,6 +151,21 @@ final class RepairTest {
               s3.putObject(each -> each.bucket(B).key("k").ifNoneMatch("*"), RequestBody.empty()))
           .hasMessageContaining("Status Code: 503");
       assertThat(cluster.chunks("a")).hasSize(4);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aWriteWhoseAllocationIsUnansweredMayBeRepeated() throws IOException {
+    try (var cluster = new FilesCluster(directory, "timeout = 4s").start("a", "b", "c")) {
+      List<ObjectStore> stores = Stream.of("a", "b", "c").map(cluster::store).toList();
+      stores.forEach(each -> each.createBucket(B));
+      await(() -> assertThat(cluster.votersOf("a")).containsOnly(3));
+      cluster.stop("b");
+      cluster.stop("c");
+
+      assertThatThrownBy(() -> stores.getFirst().put(B, "k", CONTENT))
+          .isInstanceOf(RuntimeFailure.Unavailable.class);
     }
   }
 

@@ -71,6 +71,20 @@ public final class DirectoryClient implements AutoCloseable {
     var _ = execute(shard, command, Done.class);
   }
 
+  /**
+   * Applies a command that only prepares a write. If its reply is lost, no object has changed and
+   * the write may be repeated, so the failure is {@link RuntimeFailure.Unavailable}.
+   */
+  public <R extends DirectoryReply> R prepare(
+      String bucket, DirectoryCommand command, Class<R> reply) {
+    try {
+      return execute(shardOf(bucket), command, reply);
+    } catch (RuntimeFailure.Indeterminate unanswered) {
+      throw new RuntimeFailure.Unavailable(
+          unanswered.getMessage() + "; no object was changed, so try again", Duration.ofSeconds(1));
+    }
+  }
+
   /** Sends a command without waiting for it. Its failure is ignored. */
   public void send(int shard, DirectoryCommand command) {
     var _ = shards.execute(shard, DirectoryMachine.COMMANDS.encode(command));

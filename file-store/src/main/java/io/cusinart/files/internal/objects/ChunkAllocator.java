@@ -4,6 +4,7 @@ import io.cusinart.core.services.Scheduler;
 import io.cusinart.files.internal.directory.ChunkId;
 import io.cusinart.files.internal.directory.DirectoryClient;
 import io.cusinart.files.internal.directory.DirectoryCommand.Allocate;
+import io.cusinart.files.internal.directory.DirectoryCommand.Release;
 import io.cusinart.files.internal.directory.DirectoryReply.Allocated;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -14,8 +15,9 @@ import java.util.stream.Stream;
 
 /**
  * Hands out the ids of new chunks. While writes are frequent it allocates them in growing batches,
- * so that a small object needs one Raft command instead of two. Ids that are not used soon are
- * forgotten, and their rows expire. Thread-safe.
+ * so that a small object needs one Raft command instead of two. Only one batch for each shard is in
+ * flight, and ids that are not used soon are released, since each has a row in the directory.
+ * Thread-safe.
  */
 final class ChunkAllocator {
 
@@ -27,6 +29,7 @@ final class ChunkAllocator {
     final Deque<ChunkId> ids = new ArrayDeque<>();
     long sinceNanos;
     int requests;
+    boolean refilling;
   }
 
   private final Scheduler scheduler;
@@ -47,11 +50,13 @@ final class ChunkAllocator {
   ChunkId next(String bucket) {
     int shard = directory.shardOf(bucket);
     Spares spares = shards.get(shard);
+    List<ChunkId> stale = List.of();
     long period;
     int count;
     synchronized (spares) {
       long now = scheduler.nanoTime();
       if (spares.requests == 0 || now - spares.sinceNanos > maxAgeNanos) {
+        stale = List.copyOf(spares.ids);
         spares.ids.clear();
         spares.sinceNanos = now;
         spares.requests = 0;
@@ -61,16 +66,42 @@ final class ChunkAllocator {
         return spares.ids.remove();
       }
       period = spares.sinceNanos;
-      count = Math.min(spares.requests, MAX_BATCH);
+      count = spares.refilling ? 1 : Math.min(spares.requests, MAX_BATCH);
+      spares.refilling |= count > 1;
     }
+    release(shard, stale);
+    return count == 1 ? allocate(bucket, 1).getFirst() : refill(bucket, count, period);
+  }
+
+  private ChunkId refill(String bucket, int count, long period) {
+    int shard = directory.shardOf(bucket);
+    Spares spares = shards.get(shard);
+    List<ChunkId> rest = List.of();
+    try {
+      List<ChunkId> ids = allocate(bucket, count);
+      rest = ids.subList(1, ids.size());
+      return ids.getFirst();
+    } finally {
+      synchronized (spares) {
+        spares.refilling = false;
+        if (spares.sinceNanos == period) {
+          spares.ids.addAll(rest);
+          rest = List.of();
+        }
+      }
+      release(shard, rest);
+    }
+  }
+
+  private List<ChunkId> allocate(String bucket, int count) {
     var command =
         new Allocate(bucket, ThreadLocalRandom.current().nextLong(), lease.toMillis(), count);
-    List<ChunkId> ids = directory.execute(shard, command, Allocated.class).ids();
-    synchronized (spares) {
-      if (spares.sinceNanos == period) {
-        spares.ids.addAll(ids.subList(1, ids.size()));
-      }
+    return directory.prepare(bucket, command, Allocated.class).ids();
+  }
+
+  private void release(int shard, List<ChunkId> ids) {
+    if (!ids.isEmpty()) {
+      directory.send(shard, new Release(ids));
     }
-    return ids.getFirst();
   }
 }

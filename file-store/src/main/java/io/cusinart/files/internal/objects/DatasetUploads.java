@@ -45,7 +45,7 @@ public final class DatasetUploads {
   /** Begins a write, and returns the id of its upload. */
   public long begin() {
     var command = new BeginUpload(bucket, names.uploadKey(), List.of(), store.now());
-    return store.execute(bucket, command, Begun.class).upload();
+    return store.directory().prepare(bucket, command, Begun.class).upload();
   }
 
   /** Stores a partition, or replaces the copy of an earlier attempt. */
@@ -56,7 +56,7 @@ public final class DatasetUploads {
           writer.commit(chunks -> {
             var command =
                 new CommitPart(bucket, names.uploadKey(), upload, index + 1, chunks, store.now());
-            return store.execute(bucket, command, Done.class);
+            return store.directory().prepare(bucket, command, Done.class);
           });
     }
   }
