@@ -14,6 +14,7 @@ import io.cusinart.files.internal.directory.DirectoryQuery.Locate;
 import io.cusinart.files.internal.directory.DirectoryReply.Statuses;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
@@ -39,7 +40,13 @@ public final class ChunkDownload {
   private final Deque<CompletableFuture<Answer>> ahead = new ArrayDeque<>();
   private List<String> holders;
   private List<PeerId> sources;
+
+  /** The start of the first block in {@link #ahead}, or of the next one to request. */
   private int position;
+
+  /** The bytes at the start of that block that were skipped after it had been requested. */
+  private int skipped;
+
   private int requested;
 
   /** Prepares to read the bytes from {@code from} to before {@code to}. */
@@ -68,7 +75,7 @@ public final class ChunkDownload {
 
   /** Returns whether bytes of the range remain. */
   public boolean hasNext() {
-    return position < end;
+    return position + skipped < end;
   }
 
   /**
@@ -90,7 +97,22 @@ public final class ChunkDownload {
     }
     byte[] bytes = block.orElseThrow(() -> failure(failures));
     position += bytes.length;
-    return bytes;
+    byte[] wanted = skipped == 0 ? bytes : Arrays.copyOfRange(bytes, skipped, bytes.length);
+    skipped = 0;
+    return wanted;
+  }
+
+  /** Skips bytes, at most to the end of the range. Requested blocks behind them are still used. */
+  public void skip(long count) {
+    int target = (int) Math.min(end, position + skipped + count);
+    while (!ahead.isEmpty() && position + lengthAt(position) <= target) {
+      var _ = ahead.remove();
+      position += lengthAt(position);
+    }
+    if (ahead.isEmpty()) {
+      position = target;
+    }
+    skipped = target - position;
   }
 
   private Optional<byte[]> fromAnySource(Map<String, Answer> failures) {

@@ -7,7 +7,7 @@ import io.cusinart.files.internal.directory.ChunkLocation;
 import io.cusinart.files.internal.directory.LocatedObject;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +19,15 @@ public final class ContentReader extends InputStream {
 
   private final FileStore store;
   private final Leases.Lease lease;
-  private final Iterator<ChunkLocation> chunks;
-  private final long from;
+  private final List<ChunkLocation> chunks;
   private final long to;
+
+  /** The position in the object of the first byte that no block has had. */
+  private long position;
+
+  /** The index of a chunk that begins at or before the position, and its offset in the object. */
+  private int chunkIndex;
+
   private long chunkOffset;
   private int blockBytes = ChunkStore.BLOCK_BYTES;
   private @Nullable ChunkDownload download;
@@ -31,10 +37,10 @@ public final class ContentReader extends InputStream {
   ContentReader(FileStore store, LocatedObject object, long from, long to) {
     this.store = store;
     this.lease = store.leases().open();
-    this.chunks = object.chunks().iterator();
+    this.chunks = object.chunks();
     this.chunkOffset = object.offset();
-    this.from = from;
-    this.to = to;
+    this.position = Math.max(from, chunkOffset);
+    this.to = Math.min(to, chunkOffset + chunks.stream().mapToLong(ChunkLocation::length).sum());
     object.chunks().forEach(each -> lease.add(each.id()));
   }
 
@@ -45,22 +51,34 @@ public final class ContentReader extends InputStream {
 
   /** Returns the next block, which is empty at the end. Must not be mixed with other reads. */
   public byte[] nextBlock() {
+    requireOpen();
+    if (position >= to) {
+      return new byte[0];
+    }
+    ChunkDownload current = download;
+    if (current == null || !current.hasNext()) {
+      current = beginDownload();
+      download = current;
+    }
+    byte[] next = current.next();
+    position += next.length;
+    return next;
+  }
+
+  private void requireOpen() {
     if (closed) {
       throw new RuntimeFailure.Invalid("the object's stream is closed; open a new one");
     }
-    ChunkDownload current = download;
-    while (current == null || !current.hasNext()) {
-      if (!chunks.hasNext()) {
-        return new byte[0];
-      }
-      ChunkLocation chunk = chunks.next();
-      int first = Math.clamp(from - chunkOffset, 0, chunk.length());
-      int end = Math.clamp(to - chunkOffset, 0, chunk.length());
-      current = new ChunkDownload(store.peers(), store.directory(), chunk, first, end, blockBytes);
-      download = current;
-      chunkOffset += chunk.length();
+  }
+
+  private ChunkDownload beginDownload() {
+    while (chunkOffset + chunks.get(chunkIndex).length() <= position) {
+      chunkOffset += chunks.get(chunkIndex++).length();
     }
-    return current.next();
+    ChunkLocation chunk = chunks.get(chunkIndex);
+    int first = (int) (position - chunkOffset);
+    int end = Math.clamp(to - chunkOffset, 0, chunk.length());
+    return new ChunkDownload(store.peers(), store.directory(), chunk, first, end, blockBytes);
   }
 
   /** Writes the rest of the range. */
@@ -94,6 +112,26 @@ public final class ContentReader extends InputStream {
     int count = Math.min(length, block.remaining());
     block.get(target, offset, count);
     return count;
+  }
+
+  /** Skips as many bytes as the range has left, and requests none of them. */
+  @Override
+  public long skip(long count) {
+    if (count <= block.remaining()) {
+      int buffered = (int) Math.max(0, count);
+      block.position(block.position() + buffered);
+      return buffered;
+    }
+    requireOpen();
+    long ahead = Math.clamp(to - position, 0, count - block.remaining());
+    long skipped = block.remaining() + ahead;
+    block = ByteBuffer.allocate(0);
+    position += ahead;
+    ChunkDownload current = download;
+    if (current != null) {
+      current.skip(ahead);
+    }
+    return skipped;
   }
 
   @Override
