@@ -86,9 +86,13 @@ final class FilesIT {
   }
 
   private JavaProcess startWithKeys(int number) {
+    return startWithKeys(number, "10s");
+  }
+
+  private JavaProcess startWithKeys(int number, String lease) {
     return start(
         server(number)
-            .plusJvmArgs("-Dcusinart.files.lease=10s")
+            .plusJvmArgs("-Dcusinart.files.lease=" + lease)
             .withEnvironment("CUSINART_FILES_ACCESS_KEY", "test-key")
             .withEnvironment("CUSINART_FILES_SECRET_KEY", "test-secret"));
   }
@@ -311,10 +315,7 @@ final class FilesIT {
   @Tag("long")
   void aFullDiskRefusesWritesUntilObjectsAreDeleted() throws IOException, InterruptedException {
     writeInput();
-    Files.createDirectories(directory.resolve("cusinart-files/s0"));
-    assumeTrue(
-        shell(0, "mount -t tmpfs -o size=125m tmpfs cusinart-files/s0 || true").isEmpty(),
-        "needs the right to mount");
+    mountSmallDisk("size=125m");
     try {
       startWithKeys(0);
       String put =
@@ -329,19 +330,46 @@ final class FilesIT {
               + "rclone cat store:bucket/2 | cmp - in/large; rclone deletefile store:bucket/1");
       Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> shell(0, put + "3"));
     } finally {
-      processes.close();
-      shell(0, "umount --lazy cusinart-files/s0");
+      unmountSmallDisk();
     }
   }
 
   @Test
   @Tag("long")
-  void smallObjectsLeaveInodesForARestart() throws IOException, InterruptedException {
+  void aFullDiskNamesTheBytesThatAwaitTheirLease() throws IOException, InterruptedException {
+    writeInput();
+    mountSmallDisk("size=125m");
+    try {
+      startWithKeys(0, "1h");
+      String put =
+          TEST_KEYS + "rclone -I --retries 1 --low-level-retries 1 copyto in/large store:bucket/k";
+      shell(0, put);
+      shell(0, put);
+
+      assertThat(shell(0, put + " || true"))
+          .containsPattern("\\d+ MiB of deleted or replaced data are freed when their lease ends");
+      awaitStatus(0, "frees [\\d.]+ MiB when leases end");
+    } finally {
+      unmountSmallDisk();
+    }
+  }
+
+  private void mountSmallDisk(String options) throws IOException, InterruptedException {
     Files.createDirectories(directory.resolve("cusinart-files/s0"));
     assumeTrue(
-        shell(0, "mount -t tmpfs -o size=600m,nr_inodes=200 tmpfs cusinart-files/s0 || true")
-            .isEmpty(),
+        shell(0, "mount -t tmpfs -o " + options + " tmpfs cusinart-files/s0 || true").isEmpty(),
         "needs the right to mount");
+  }
+
+  private void unmountSmallDisk() throws IOException, InterruptedException {
+    processes.close();
+    shell(0, "umount --lazy cusinart-files/s0");
+  }
+
+  @Test
+  @Tag("long")
+  void smallObjectsLeaveInodesForARestart() throws IOException, InterruptedException {
+    mountSmallDisk("size=600m,nr_inodes=200");
     try {
       JavaProcess server = startWithKeys(0);
       String fill =
@@ -361,8 +389,7 @@ final class FilesIT {
           .atMost(TIMEOUT)
           .untilAsserted(() -> shell(0, TEST_KEYS + "rclone --retries 1 copy first store:bucket"));
     } finally {
-      processes.close();
-      shell(0, "umount --lazy cusinart-files/s0");
+      unmountSmallDisk();
     }
   }
 }

@@ -3,6 +3,7 @@ package io.cusinart.cli.admin;
 import io.cusinart.cli.node.FilesServeCommand;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.files.internal.objects.LeasedSpace;
 import io.cusinart.files.internal.repair.StoreStatus;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -66,14 +67,21 @@ public final class FilesCommand implements Runnable {
           each.foreignFiles() == 0
               ? ""
               : "  keeps %s files of another store".formatted(each.foreignFiles());
-      out.printf(ROW, each.name(), each.state(), each.chunks(), each.missing(), free, foreign);
+      String leased =
+          each.leasedBytes() == 0
+              ? ""
+              : "  frees %s when leases end".formatted(size(each.leasedBytes()));
+      out.printf(
+          ROW, each.name(), each.state(), each.chunks(), each.missing(), free, leased + foreign);
     }
     for (StoreStatus.NodeLine each : status.nodes()) {
       String shortage = each.shortage();
       if (shortage != null && !shortage.isEmpty()) {
         out.printf(
-            "%s is full: %s; delete objects, or enlarge its disk%n",
-            each.name(), HealthIssue.oneLine(shortage, 200));
+            "%s is full: %s; %s%n",
+            each.name(),
+            HealthIssue.oneLine(shortage, 200),
+            LeasedSpace.adviseOnFullDisk(each.leasedBytes(), "enlarge its disk"));
       }
     }
     status.lostKeys().forEach(each -> out.println("lost: " + HealthIssue.oneLine(each, 1_100)));

@@ -87,7 +87,7 @@ public final class ChunkUpload {
           "a write needs %s of the nodes, and too few can store it (%s)"
               .formatted(required, String.join("; ", failures));
       throw full
-          ? new RefusedException(Reason.FULL, reason + "; delete objects, or add a node")
+          ? new RefusedException(Reason.FULL, reason)
           : new RuntimeFailure.Unavailable(reason + "; try again", Duration.ofSeconds(1));
     }
   }

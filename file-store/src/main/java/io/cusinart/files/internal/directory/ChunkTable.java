@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.files.internal.directory.DirectoryReply.ChunkPage;
 import io.cusinart.files.internal.directory.DirectoryReply.ChunkState;
 import io.cusinart.files.internal.directory.DirectoryReply.ChunkStatus;
+import io.cusinart.files.internal.directory.DirectoryReply.HeldBytes;
 import io.cusinart.files.internal.directory.DirectoryReply.HolderGroup;
+import io.cusinart.files.internal.directory.DirectoryReply.Leased;
 import io.cusinart.files.internal.directory.RefusedException.Reason;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,6 +56,7 @@ final class ChunkTable {
   private final NavigableSet<Row> unreferenced =
       new TreeSet<>(Comparator.comparingLong(Row::leaseEnd).thenComparingLong(Row::serial));
   private final Map<List<String>, HolderGroup> groups = new HashMap<>();
+  private final Map<String, Long> leasedBytes = new TreeMap<>();
   private long identity;
   private long lastSerial;
   private long leaseMillis;
@@ -91,6 +94,7 @@ final class ChunkTable {
     Row row = given;
     if (row.references() == 0) {
       unreferenced.add(row);
+      countLeased(row.chunk(), 1);
     } else {
       List<String> shared = count(row.chunk().holders(), 1);
       row = withHolders(row, shared);
@@ -102,9 +106,24 @@ final class ChunkTable {
     Row old = rows.remove(serial);
     if (old != null && old.references() == 0) {
       unreferenced.remove(old);
+      countLeased(old.chunk(), -1);
     } else if (old != null) {
       count(old.chunk().holders(), -1);
     }
+  }
+
+  private void countLeased(ChunkLocation chunk, long sign) {
+    for (String each : chunk.holders()) {
+      leasedBytes.merge(each, sign * chunk.length(), Long::sum);
+      leasedBytes.remove(each, 0L);
+    }
+  }
+
+  Leased leased() {
+    return new Leased(
+        leasedBytes.entrySet().stream()
+            .map(each -> new HeldBytes(each.getKey(), each.getValue()))
+            .toList());
   }
 
   private List<String> count(List<String> holders, int change) {

@@ -1,6 +1,7 @@
 package io.cusinart.files.internal.directory;
 
 import io.cusinart.files.internal.directory.DirectoryQuery.CheckSameContent;
+import io.cusinart.files.internal.directory.DirectoryQuery.CountLeased;
 import io.cusinart.files.internal.directory.DirectoryQuery.FindUsers;
 import io.cusinart.files.internal.directory.DirectoryQuery.GetKeys;
 import io.cusinart.files.internal.directory.DirectoryQuery.ListBuckets;
@@ -59,6 +60,7 @@ final class DirectoryQueries {
       case ListChunks(long after) -> directory.chunks.page(after);
       case FindUsers find -> findUsers(find);
       case Summarize _ -> summarize();
+      case CountLeased _ -> directory.chunks.leased();
       case GetKeys _ -> directory.keys();
       case CheckSameContent(long earlier, long later) -> checkSameContent(earlier, later);
     };

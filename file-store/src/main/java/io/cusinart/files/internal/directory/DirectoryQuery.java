@@ -62,4 +62,8 @@ public sealed interface DirectoryQuery {
   /** Is refused unless two versions of an object are known to have the same content. */
   @WireTag(11)
   record CheckSameContent(long earlier, long later) implements DirectoryQuery {}
+
+  /** Asks for the bytes of the chunks that have lost their last reference and await their lease. */
+  @WireTag(12)
+  record CountLeased() implements DirectoryQuery {}
 }

@@ -17,6 +17,9 @@ public sealed interface DirectoryReply {
   /** The number of chunks in use that have exactly these holders. */
   record HolderGroup(List<String> holders, long chunks) {}
 
+  /** A number of bytes on one node. */
+  record HeldBytes(String node, long bytes) {}
+
   /** The state of a chunk. */
   enum ChunkState {
     /** This directory has not issued the id, so it says nothing about the chunk. */
@@ -112,4 +115,8 @@ public sealed interface DirectoryReply {
       return "Keys[" + accessKey + "]";
     }
   }
+
+  /** The bytes that await the end of their lease, for each node that has any. */
+  @WireTag(15)
+  record Leased(List<HeldBytes> nodes) implements DirectoryReply {}
 }

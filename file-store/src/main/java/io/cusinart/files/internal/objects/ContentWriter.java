@@ -20,11 +20,13 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +105,29 @@ public final class ContentWriter extends OutputStream {
     }
   }
 
+  /** Makes the bytes since the previous chunk durable as a chunk. There must be at least one. */
+  ChunkLocation endChunk() {
+    requireOpen();
+    send(true);
+    return chunks.getLast();
+  }
+
   private void send(boolean last) {
+    try {
+      sendBlock(last);
+    } catch (RefusedException refused) {
+      throw refused.reason() == Reason.FULL ? withAdvice(refused) : refused;
+    }
+  }
+
+  private RefusedException withAdvice(RefusedException full) {
+    LeasedSpace leased = LeasedSpace.read(store.directory());
+    long most = leased.bytesByNode().values().stream().reduce(0L, Math::max);
+    return new RefusedException(
+        Reason.FULL, full.text() + "; " + LeasedSpace.adviseOnFullDisk(most, "add a node"));
+  }
+
+  private void sendBlock(boolean last) {
     ChunkUpload current = upload == null ? beginChunk() : upload;
     byte[] bytes = filled == block.length ? block : Arrays.copyOf(block, filled);
     block = new byte[0];
@@ -148,10 +172,7 @@ public final class ContentWriter extends OutputStream {
     String reason = "a write needs %s of the nodes, and %s can store it".formatted(required, found);
     return full.isEmpty()
         ? new RuntimeFailure.Unavailable(reason + "; start the others", Duration.ofSeconds(1))
-        : new RefusedException(
-            Reason.FULL,
-            "%s, since %s; delete objects, or add a node"
-                .formatted(reason, String.join(", and ", full)));
+        : new RefusedException(Reason.FULL, reason + ", since " + String.join(", and ", full));
   }
 
   private static String describeFullDisk(StorageNode node) {
@@ -167,19 +188,19 @@ public final class ContentWriter extends OutputStream {
     if (filled > 0) {
       send(true);
     }
-    requireHolders();
+    requireHolders(chunks);
     return new Content(HexFormat.of().formatHex(md5.digest()), List.copyOf(chunks));
   }
 
   /** Checks that holders of early chunks have not died or left during a long write. */
-  private void requireHolders() {
+  private void requireHolders(List<ChunkLocation> written) {
     Set<String> staying =
         store.nodes().all().stream()
             .filter(each -> !each.report().leaving())
             .map(StorageNode::name)
             .collect(Collectors.toSet());
     int required = store.nodes().requiredCopies();
-    for (ChunkLocation each : chunks) {
+    for (ChunkLocation each : written) {
       long left = each.holders().stream().filter(staying::contains).count();
       if (left < Math.min(required, each.holders().size())) {
         throw new RuntimeFailure.Unavailable(
@@ -192,6 +213,19 @@ public final class ContentWriter extends OutputStream {
   public <T> T commit(Function<Content, T> command) {
     T result = command.apply(finish());
     settled = true;
+    return result;
+  }
+
+  /**
+   * Runs a command that commits a list of chunks, which may lack some of this writer's. The writer
+   * stays open, so that it can add chunks for another command if this one is refused.
+   */
+  <T> T commitSomeOf(List<ChunkLocation> content, Supplier<T> command) {
+    Set<ChunkLocation> wanted = new HashSet<>(content);
+    List<ChunkLocation> used = chunks.stream().filter(wanted::contains).toList();
+    requireHolders(used);
+    T result = command.get();
+    settled = used.size() == chunks.size();
     return result;
   }
 

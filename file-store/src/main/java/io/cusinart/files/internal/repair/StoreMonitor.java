@@ -12,6 +12,7 @@ import io.cusinart.files.internal.directory.DirectoryQuery.Summarize;
 import io.cusinart.files.internal.directory.DirectoryReply.HolderGroup;
 import io.cusinart.files.internal.directory.DirectoryReply.Summary;
 import io.cusinart.files.internal.objects.FileStore;
+import io.cusinart.files.internal.objects.LeasedSpace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,8 @@ public final class StoreMonitor {
   private final FileStore store;
   private final RepairState state;
   private final Predicate<List<String>> needsThisNode;
-  private volatile StoreStatus latest = StoreStatus.of(List.of(), List.of());
+  private volatile StoreStatus latest = StoreStatus.of(List.of(), List.of(), LeasedSpace.NONE);
+  private volatile LeasedSpace leased = LeasedSpace.NONE;
   private long neededBefore;
 
   /**
@@ -90,7 +92,9 @@ public final class StoreMonitor {
   /** Reads the totals, and returns the time until the next step. Called by one thread. */
   public Duration step() {
     List<Summary> shards = store.directory().queryAll(new Summarize(), Summary.class);
-    latest = StoreStatus.of(shards, store.nodes().all());
+    boolean full = self().filter(StorageNode::isFull).isPresent();
+    leased = full ? LeasedSpace.read(store.directory()) : LeasedSpace.NONE;
+    latest = StoreStatus.of(shards, store.nodes().all(), leased);
     state.setDirectoryBytes(latest.directoryBytes());
     if (self().filter(this::hasCrossedLimit).isPresent()) {
       var _ = store.nodes().exchange();
@@ -124,8 +128,10 @@ public final class StoreMonitor {
           each -> "this node gets no new chunks: " + each.report().findings().diskFault());
     } else if (self.filter(StorageNode::isFull).isPresent()) {
       return self.map(each ->
-          "this node has no space for chunks (%s); delete objects, or enlarge its disk"
-              .formatted(each.report().describeShortage()));
+          "this node has no space for chunks (%s); %s"
+              .formatted(
+                  each.report().describeShortage(),
+                  LeasedSpace.adviseOnFullDisk(leased.bytesOn(each.name()), "enlarge its disk")));
     }
     return latest
         .findProblem()
@@ -139,6 +145,6 @@ public final class StoreMonitor {
   private StoreStatus readStatus() {
     Stages.join(store.nodes().exchange());
     List<Summary> shards = store.directory().queryAll(new Summarize(), Summary.class);
-    return StoreStatus.of(shards, store.nodes().all());
+    return StoreStatus.of(shards, store.nodes().all(), LeasedSpace.read(store.directory()));
   }
 }

@@ -6,6 +6,7 @@ import io.cusinart.files.internal.chunks.StorageReport;
 import io.cusinart.files.internal.directory.ChunkLocation;
 import io.cusinart.files.internal.directory.DirectoryReply.HolderGroup;
 import io.cusinart.files.internal.directory.DirectoryReply.Summary;
+import io.cusinart.files.internal.objects.LeasedSpace;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,6 +38,7 @@ public record StoreStatus(
    * @param state up, checking, full, leaving, suspected or down
    * @param shortage the reason why the node has no space for chunks, or empty; null in the reply of
    *     a version that does not report it
+   * @param leasedBytes deleted or replaced data that the node keeps until its lease has ended
    */
   public record NodeLine(
       String name,
@@ -45,10 +47,11 @@ public record StoreStatus(
       long freeBytes,
       long missing,
       long foreignFiles,
-      @Nullable String shortage) {}
+      @Nullable String shortage,
+      long leasedBytes) {}
 
   /** Combines the totals of all shards with the reports of the nodes. */
-  static StoreStatus of(List<Summary> shards, List<StorageNode> members) {
+  static StoreStatus of(List<Summary> shards, List<StorageNode> members, LeasedSpace leased) {
     Set<String> present = members.stream().map(StorageNode::name).collect(Collectors.toSet());
     long possible = members.stream().filter(each -> !each.report().leaving()).count();
     var held = new TreeMap<String, Long>();
@@ -76,11 +79,12 @@ public record StoreStatus(
             .sorted()
             .toList(),
         held.entrySet().stream()
-            .map(each -> lineOf(each.getKey(), each.getValue(), members))
+            .map(each -> lineOf(each.getKey(), each.getValue(), members, leased))
             .toList());
   }
 
-  private static NodeLine lineOf(String name, long chunks, List<StorageNode> members) {
+  private static NodeLine lineOf(
+      String name, long chunks, List<StorageNode> members, LeasedSpace leased) {
     for (StorageNode each : members) {
       if (each.name().equals(name)) {
         StorageReport.Findings found = each.report().findings();
@@ -93,10 +97,11 @@ public record StoreStatus(
             free,
             found.missingCopies(),
             found.foreignFiles(),
-            shortage);
+            shortage,
+            leased.bytesOn(name));
       }
     }
-    return new NodeLine(name, "down", chunks, 0, chunks, 0, "");
+    return new NodeLine(name, "down", chunks, 0, chunks, 0, "", leased.bytesOn(name));
   }
 
   private static String stateOf(StorageNode node) {

@@ -25,6 +25,7 @@ import io.cusinart.files.internal.directory.DirectoryCommand.Renew;
 import io.cusinart.files.internal.directory.DirectoryCommand.ReplaceParts;
 import io.cusinart.files.internal.directory.DirectoryCommand.SetKeys;
 import io.cusinart.files.internal.directory.DirectoryQuery.CheckSameContent;
+import io.cusinart.files.internal.directory.DirectoryQuery.CountLeased;
 import io.cusinart.files.internal.directory.DirectoryQuery.FindUsers;
 import io.cusinart.files.internal.directory.DirectoryQuery.GetKeys;
 import io.cusinart.files.internal.directory.DirectoryQuery.ListBuckets;
@@ -44,8 +45,10 @@ import io.cusinart.files.internal.directory.DirectoryReply.ChunkState;
 import io.cusinart.files.internal.directory.DirectoryReply.ChunkStatus;
 import io.cusinart.files.internal.directory.DirectoryReply.Done;
 import io.cusinart.files.internal.directory.DirectoryReply.Found;
+import io.cusinart.files.internal.directory.DirectoryReply.HeldBytes;
 import io.cusinart.files.internal.directory.DirectoryReply.HolderGroup;
 import io.cusinart.files.internal.directory.DirectoryReply.Keys;
+import io.cusinart.files.internal.directory.DirectoryReply.Leased;
 import io.cusinart.files.internal.directory.DirectoryReply.ObjectPage;
 import io.cusinart.files.internal.directory.DirectoryReply.PartEntry;
 import io.cusinart.files.internal.directory.DirectoryReply.PartPage;
@@ -137,7 +140,8 @@ final class DirectoryFormatTest {
             new FindUsers(List.of(ID), 10),
             new Summarize(),
             new GetKeys(),
-            new CheckSameContent(11, 12)));
+            new CheckSameContent(11, 12),
+            new CountLeased()));
   }
 
   @Test
@@ -160,6 +164,7 @@ final class DirectoryFormatTest {
             new ChunkPage(List.of(CHUNK), 8),
             new Users(List.of("b/k")),
             new Summary(1, 2, 3, 4, List.of(new HolderGroup(List.of("a"), 5))),
+            new Leased(List.of(new HeldBytes("a", 6))),
             KEYS));
   }
 

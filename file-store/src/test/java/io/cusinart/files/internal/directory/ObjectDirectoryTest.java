@@ -21,6 +21,7 @@ import io.cusinart.files.internal.directory.DirectoryCommand.Release;
 import io.cusinart.files.internal.directory.DirectoryCommand.RemoveHolder;
 import io.cusinart.files.internal.directory.DirectoryCommand.Renew;
 import io.cusinart.files.internal.directory.DirectoryCommand.ReplaceParts;
+import io.cusinart.files.internal.directory.DirectoryQuery.CountLeased;
 import io.cusinart.files.internal.directory.DirectoryQuery.ListObjects;
 import io.cusinart.files.internal.directory.DirectoryQuery.ListUploads;
 import io.cusinart.files.internal.directory.DirectoryQuery.Locate;
@@ -31,7 +32,9 @@ import io.cusinart.files.internal.directory.DirectoryReply.Begun;
 import io.cusinart.files.internal.directory.DirectoryReply.ChunkState;
 import io.cusinart.files.internal.directory.DirectoryReply.ChunkStatus;
 import io.cusinart.files.internal.directory.DirectoryReply.Found;
+import io.cusinart.files.internal.directory.DirectoryReply.HeldBytes;
 import io.cusinart.files.internal.directory.DirectoryReply.HolderGroup;
+import io.cusinart.files.internal.directory.DirectoryReply.Leased;
 import io.cusinart.files.internal.directory.DirectoryReply.ObjectPage;
 import io.cusinart.files.internal.directory.DirectoryReply.Statuses;
 import io.cusinart.files.internal.directory.DirectoryReply.Summary;
@@ -121,6 +124,21 @@ final class ObjectDirectoryTest {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(
             RefusedException.class, each -> assertThat(each.reason()).isEqualTo(reason));
+  }
+
+  @Test
+  void aChunkThatAnObjectRepeatsAwaitsItsLeaseOnceAfterItsLastUse() {
+    ChunkLocation zeros = chunk(7);
+    put("k", zeros, zeros, zeros);
+    put("k", chunk(7), zeros);
+    assertThat(ask(new CountLeased())).isEqualTo(new Leased(List.of()));
+
+    put("k", chunk(1));
+    var expected = new Leased(HOLDERS.stream().map(each -> new HeldBytes(each, 14)).toList());
+    assertThat(ask(new CountLeased())).isEqualTo(expected);
+    assertThat(new ObjectDirectory(directory.image()).chunks.leased()).isEqualTo(expected);
+    pass(LEASE);
+    assertThat(ask(new CountLeased())).isEqualTo(new Leased(List.of()));
   }
 
   /** Begins a write of a dataset to the prefix "out/", with one chunk for each length. */
