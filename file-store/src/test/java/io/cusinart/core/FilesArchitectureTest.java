@@ -18,7 +18,7 @@ final class FilesArchitectureTest {
         .that()
         .haveNameMatching(
             INTERNAL
-                + ".*\\.(ObjectDirectory|BucketState|ChunkTable|DirectoryQueries|ChunkPlacement|RepairPlan)(\\$.*)?")
+                + ".*\\.(ObjectDirectory|BucketState|ChunkTable|DirectoryQueries|ChunkPlacement|RepairPlan|WritePlan)(\\$.*)?")
         .should(PureCode.bePure())
         .check(Code.MAIN);
   }

@@ -2,7 +2,6 @@ package io.cusinart.files.internal.objects;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.AttemptScoped;
 import io.cusinart.core.services.Registration;
@@ -11,7 +10,6 @@ import io.cusinart.files.ObjectStore;
 import io.cusinart.files.ObjectWriter;
 import io.cusinart.files.Split;
 import io.cusinart.files.SplitOptions;
-import io.cusinart.files.internal.directory.ChunkLocation;
 import io.cusinart.files.internal.directory.DirectoryCommand.Content;
 import io.cusinart.files.internal.directory.DirectoryCommand.Delete;
 import io.cusinart.files.internal.directory.DirectoryCommand.DeleteBucket;
@@ -241,28 +239,11 @@ public final class ClusterObjectStore
 
   private List<Split> listSplits(String bucket, String prefix) {
     var all = new ArrayList<Split>();
-    run(() -> forEach(bucket, prefix, true, each -> addSplits(bucket, each, all)));
+    run(() -> forEach(bucket, prefix, true, each -> all.addAll(ObjectSplits.of(bucket, each))));
     if (all.isEmpty()) {
       SplitSelection.warnOfEmptyPrefix(bucket, prefix);
     }
     return List.copyOf(all);
-  }
-
-  private static void addSplits(String bucket, LocatedObject object, List<Split> target) {
-    ObjectEntry entry = object.entry();
-    long offset = 0;
-    for (ChunkLocation each : object.chunks()) {
-      long length = isGzip(entry.key()) ? entry.size() : each.length();
-      if (offset < entry.size()) {
-        List<NodeId> holders = each.holders().stream().map(NodeId::new).toList();
-        target.add(new Split(bucket, entry.key(), entry.version(), offset, length, holders));
-      }
-      offset += length;
-    }
-  }
-
-  private static boolean isGzip(String key) {
-    return key.endsWith(".gz");
   }
 
   @Override

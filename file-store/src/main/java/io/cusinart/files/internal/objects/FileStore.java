@@ -50,6 +50,7 @@ public final class FileStore implements AutoCloseable {
   private final StorageNodes nodes;
   private final Leases leases;
   private final ChunkAllocator allocator;
+  private final WriteTurns turns;
   private final ProgramWarnings warnings;
   private final Duration timeout;
 
@@ -66,6 +67,7 @@ public final class FileStore implements AutoCloseable {
     this.nodes = nodes;
     this.leases = new Leases(scheduler, directory, lease);
     this.allocator = new ChunkAllocator(scheduler, directory, lease);
+    this.turns = new WriteTurns(PositionalWrite.patienceOf(timing.timeout()));
     this.warnings = new ProgramWarnings(node);
     this.timeout = timing.timeout();
   }
@@ -135,6 +137,10 @@ public final class FileStore implements AutoCloseable {
 
   ChunkAllocator allocator() {
     return allocator;
+  }
+
+  WriteTurns turns() {
+    return turns;
   }
 
   Duration timeout() {

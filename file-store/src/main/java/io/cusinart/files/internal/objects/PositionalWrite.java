@@ -7,21 +7,26 @@ import io.cusinart.files.internal.directory.DirectoryCommand.Content;
 import io.cusinart.files.internal.directory.ETags;
 import io.cusinart.files.internal.directory.LocatedObject;
 import io.cusinart.files.internal.directory.ObjectEntry;
+import io.cusinart.files.internal.directory.ObjectNames;
 import io.cusinart.files.internal.directory.RefusedException;
 import io.cusinart.files.internal.directory.RefusedException.Reason;
 import io.cusinart.files.internal.directory.WriteCondition;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /**
- * Replaces a range of an object by optimistic concurrency control: it rewrites the chunks that the
- * range touches, and commits only if the object still has the version that it has read.
+ * Replaces a range of an object by optimistic concurrency control: it stores the new chunks of a
+ * {@link WritePlan}, and commits only if the object still has the version that it has read.
+ * Otherwise it plans again, and uses all chunks that it has already stored. Not thread-safe.
  */
 final class PositionalWrite {
 
@@ -38,6 +43,9 @@ final class PositionalWrite {
   private final String key;
   private final long offset;
   private final ByteBuffer bytes;
+  private final WritePlan plan;
+  private final String digest;
+  private final Map<PlannedChunk, ChunkLocation> stored = new HashMap<>();
 
   PositionalWrite(FileStore store, String bucket, String key, long offset, ByteBuffer bytes) {
     if (offset < 0 || offset > MAX_OBJECT_BYTES - bytes.remaining()) {
@@ -49,17 +57,44 @@ final class PositionalWrite {
     this.key = key;
     this.offset = offset;
     this.bytes = bytes.slice();
+    this.plan = new WritePlan(offset, bytes.remaining());
+    MessageDigest md5 = ETags.digest("MD5");
+    md5.update(bytes.slice());
+    this.digest = HexFormat.of().formatHex(md5.digest());
+  }
+
+  /** Returns the time for which a write tries to commit, given the timeout of one request. */
+  static Duration patienceOf(Duration timeout) {
+    return timeout.multipliedBy(TIMEOUTS_PER_DEADLINE);
+  }
+
+  /**
+   * Tests whether an object has the ETag of a ranged write, or is the copy of one with two parts.
+   */
+  static boolean hasWritten(ObjectEntry entry) {
+    return entry.upload() == 0 && entry.etag().endsWith("-2");
   }
 
   ObjectEntry run() {
-    Duration limit = store.timeout().multipliedBy(TIMEOUTS_PER_DEADLINE);
+    ObjectNames.checkKey(key);
+    try (ContentWriter writer = store.write(bucket)) {
+      // Writers store their own bytes concurrently. Few bytes may be merged with their neighbours.
+      if (bytes.remaining() >= ChunkStore.FRAME_BYTES) {
+        plan.givenChunks().forEach(each -> stored.put(each, write(each, absent().entry(), writer)));
+      }
+      return store.turns().run(bucket, key, () -> repeatAttempts(writer));
+    }
+  }
+
+  private ObjectEntry repeatAttempts(ContentWriter writer) {
+    Duration limit = patienceOf(store.timeout());
     long started = System.nanoTime();
     for (long passed = 0; passed < limit.toNanos(); passed = System.nanoTime() - started) {
       // A random pause that grows with the contention lets one of the rivals win.
       LockSupport.parkNanos(
           ThreadLocalRandom.current().nextLong(Math.min(passed, MAX_PAUSE_NANOS) + 1));
       try {
-        return attempt(store.find(bucket, key, 0, Long.MAX_VALUE).orElseGet(this::absent));
+        return attempt(store.find(bucket, key, 0, Long.MAX_VALUE).orElseGet(this::absent), writer);
       } catch (RefusedException refused) {
         if (refused.reason() != Reason.CONDITION_FAILED) {
           throw refused;
@@ -76,55 +111,47 @@ final class PositionalWrite {
     return new LocatedObject(new ObjectEntry(key, 0, 0, "", 0, List.of(), 0), 0, List.of());
   }
 
-  private ObjectEntry attempt(LocatedObject old) {
-    long end = offset + bytes.remaining();
-    var before = new ArrayList<ChunkLocation>();
-    var after = new ArrayList<ChunkLocation>();
-    long rewriteFrom = 0;
-    long rewriteTo = 0;
-    long position = 0;
-    for (ChunkLocation each : old.chunks()) {
-      long next = position + each.length();
-      // A short last chunk is filled up, so that appends do not leave a chunk each.
-      boolean fillsUp = next == old.entry().size() && each.length() < ChunkLocation.MAX_BYTES;
-      if (next <= offset && !fillsUp) {
-        before.add(each);
-        rewriteFrom = next;
-      } else if (position >= end) {
-        after.add(each);
-      } else {
-        rewriteTo = next;
+  private ObjectEntry attempt(LocatedObject old, ContentWriter writer) {
+    var all = new ArrayList<ChunkLocation>();
+    for (PlannedChunk each : plan.applyTo(old.chunks())) {
+      all.add(
+          each.findKept()
+              .orElseGet(
+                  () -> stored.computeIfAbsent(each, _ -> write(each, old.entry(), writer))));
+    }
+    return writer.commitSomeOf(all, () -> commit(old.entry(), all));
+  }
+
+  private ChunkLocation write(PlannedChunk chunk, ObjectEntry old, ContentWriter writer) {
+    for (Extent each : chunk.extents()) {
+      switch (each) {
+        case Extent.Stored(ChunkLocation source, int from, int length) -> {
+          var part = new LocatedObject(old, 0, List.of(source));
+          try (ContentReader reader = store.read(part, from, from + length)) {
+            reader.copyTo(writer);
+          }
+        }
+        case Extent.Given(int from, int length) -> {
+          var block = new byte[Math.min(length, ChunkStore.FRAME_BYTES)];
+          for (int done = 0; done < length; done += block.length) {
+            int count = Math.min(block.length, length - done);
+            bytes.get(from + done, block, 0, count);
+            writer.write(block, 0, count);
+          }
+        }
+        case Extent.Zeros(int length) -> {
+          var block = new byte[Math.min(length, ChunkStore.FRAME_BYTES)];
+          for (int done = 0; done < length; done += block.length) {
+            writer.write(block, 0, Math.min(block.length, length - done));
+          }
+        }
       }
-      position = next;
     }
-    try (ContentWriter writer = store.write(bucket);
-        ContentReader head = store.read(old, rewriteFrom, offset);
-        ContentReader tail = store.read(old, end, rewriteTo)) {
-      head.copyTo(writer);
-      writeZerosAndBytes(writer, offset - old.entry().size());
-      tail.copyTo(writer);
-      return writer.commit(written -> commit(old.entry(), before, written, after));
-    }
+    return writer.endChunk();
   }
 
-  private void writeZerosAndBytes(ContentWriter writer, long gap) {
-    var block = new byte[ChunkStore.FRAME_BYTES];
-    for (long left = gap; left > 0; left -= block.length) {
-      writer.write(block, 0, (int) Math.min(left, block.length));
-    }
-    for (int at = 0; at < bytes.limit(); at += block.length) {
-      int count = Math.min(block.length, bytes.limit() - at);
-      bytes.get(at, block, 0, count);
-      writer.write(block, 0, count);
-    }
-  }
-
-  private ObjectEntry commit(
-      ObjectEntry old, List<ChunkLocation> before, Content written, List<ChunkLocation> after) {
-    List<ChunkLocation> all =
-        Stream.of(before, written.chunks(), after).flatMap(List::stream).toList();
-    var content =
-        new Content(ETags.ofParts(List.of(old.etag() + "@" + offset, written.etag())), all);
+  private ObjectEntry commit(ObjectEntry old, List<ChunkLocation> all) {
+    var content = new Content(ETags.ofParts(List.of(old.etag() + "@" + offset, digest)), all);
     // User metadata stays, except digests and times that tools keep of the former content.
     List<ObjectEntry.Header> headers =
         old.headers().stream().filter(each -> !DESCRIBE_CONTENT.contains(each.name())).toList();
