@@ -40,7 +40,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("internal.seeds"),
           Set.of("security", "datadir", "configuration", "internal.handles"),
           Set.of("settings", "internal.mailbox"),
-          Set.of("services", "json", "internal.files", "internal.exit"),
+          Set.of("services", "json", "internal.files", "internal.exit", "internal.values"),
           Set.of("records", "program", "internal.heap", "internal.schemas"),
           Set.of("internal.records", "internal.retries"),
           Set.of("internal.libraries"));

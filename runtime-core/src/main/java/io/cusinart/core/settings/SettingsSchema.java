@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import io.cusinart.core.internal.values.KeyType;
+import io.cusinart.core.internal.values.TypedValue;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Objects;

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
+import io.cusinart.core.internal.values.KeyType;
 import io.cusinart.core.node.LiveNames;
 import java.io.IOException;
 import java.nio.file.Files;

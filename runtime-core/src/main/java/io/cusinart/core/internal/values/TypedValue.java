@@ -1,4 +1,4 @@
-package io.cusinart.core.settings;
+package io.cusinart.core.internal.values;
 
 import java.util.Locale;
 import java.util.Map;
@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * Normalizes values that people type in various ways, such as {@code "10 Sec"}, {@code "64mb"} and
  * {@code "ON"}. Ambiguous values are not changed, and are then rejected as invalid. Stateless.
  */
-final class TypedValue {
+public final class TypedValue {
 
   private static final Pattern TIME = Pattern.compile("(-?[0-9.]+) *(\\p{L}+)");
   private static final Pattern SIZE = Pattern.compile("([0-9.]+) *([kmgt])(i?)b(?:ytes?)?");
@@ -35,7 +35,7 @@ final class TypedValue {
    * Returns the text in the form that settings of this type need, or unchanged if there is none.
    * The elements of a list are separated by commas.
    */
-  static Object normalize(KeyType type, String typed) {
+  public static Object normalize(KeyType type, String typed) {
     String text = SPACES.matcher(typed).replaceAll(" ").strip();
     String lower = text.toLowerCase(Locale.ROOT);
     return switch (type) {

@@ -1,14 +1,16 @@
-package io.cusinart.core.settings;
+package io.cusinart.core.internal.values;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import java.time.Duration;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The type of a setting, derived from its default value. */
-enum KeyType {
+public enum KeyType {
   WHOLE("a whole number"),
   NUMBER("a number, such as 0.05,"),
   TIME("a time with its unit (ns, us, ms, s, m, h or d), such as \"5 s\","),
@@ -32,11 +34,12 @@ enum KeyType {
   }
 
   /** Returns the description of allowed values, as in "must be …". */
-  String allowed() {
+  public String allowed() {
     return allowed;
   }
 
-  static KeyType of(ConfigValue byDefault) {
+  /** Returns the type of a setting that has this default. */
+  public static KeyType of(ConfigValue byDefault) {
     String text = String.valueOf(byDefault.unwrapped());
     if (byDefault instanceof ConfigList) {
       return LIST;
@@ -54,7 +57,7 @@ enum KeyType {
   }
 
   /** Returns whether the value at this path is valid for this type. */
-  boolean fits(Config config, String path) {
+  public boolean fits(Config config, String path) {
     try {
       return parses(config, path);
     } catch (ConfigException _) {
@@ -62,18 +65,36 @@ enum KeyType {
     }
   }
 
+  /**
+   * Returns the value that this text has in a file: an Integer, Double, Duration, Long, Boolean,
+   * List or String.
+   *
+   * @throws IllegalArgumentException if the text is not a value of this type
+   */
+  public Object parse(String text) {
+    String path = "value";
+    return Stream.of(text, TypedValue.normalize(this, text))
+        .map(each -> ConfigValueFactory.fromAnyRef(each).atKey(path))
+        .filter(each -> fits(each, path))
+        .findFirst()
+        .map(each -> read(each, path))
+        .orElseThrow(() -> new IllegalArgumentException(text));
+  }
+
+  private Object read(Config config, String path) {
+    return switch (this) {
+      case WHOLE -> config.getInt(path);
+      case NUMBER -> config.getDouble(path);
+      case TIME -> config.getDuration(path);
+      case SIZE -> config.getBytes(path);
+      case SWITCH -> config.getBoolean(path);
+      case LIST -> config.getStringList(path);
+      case TEXT -> config.getString(path);
+    };
+  }
+
   private boolean parses(Config config, String path) {
-    Object value =
-        switch (this) {
-          case WHOLE -> config.getInt(path);
-          case NUMBER -> config.getDouble(path);
-          case TIME -> config.getDuration(path);
-          case SIZE -> config.getBytes(path);
-          case SWITCH -> config.getBoolean(path);
-          case LIST -> config.getStringList(path);
-          case TEXT -> config.getString(path);
-        };
-    return switch (value) {
+    return switch (read(config, path)) {
       // Reads a double, because `getInt` would truncate a fraction, which is an error here.
       case Integer whole -> config.getDouble(path) == whole;
       case Duration _ -> hasUnit(config.getString(path));
