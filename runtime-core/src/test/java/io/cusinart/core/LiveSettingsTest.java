@@ -78,9 +78,10 @@ final class LiveSettingsTest {
     for (String key : runCommand(1, "keys").lines()) {
       String value = ask(1, "get " + key);
 
-      assertThat(ask(1, "set %s %s".formatted(key, value)))
+      assertThat(runCommand(1, "set %s %s".formatted(key, value)).lines())
           .as(key)
-          .isEqualTo("%s is now %s.".formatted(key, value));
+          .hasSize(key.equals("Scheduler::Strategy") ? 2 : 1)
+          .startsWith("%s is now %s.".formatted(key, value));
     }
   }
 
@@ -145,6 +146,18 @@ final class LiveSettingsTest {
                     assertThat(each.load()).isNotNull().extracting("processors").isEqualTo(7));
           }
         });
+  }
+
+  @Test
+  void resetAndListReachAllNodes() {
+    runCommand(1, "set Health::Failures 9 --all-nodes");
+    assertThat(ask(2, "list Health --all-nodes"))
+        .contains("local-1: Health::Failures = 9 (set for all nodes by " + user());
+
+    assertThat(ask(2, "reset Health::Failures --all-nodes"))
+        .isEqualTo(
+            "local-1: Health::Failures is now %1$d.\nlocal-2: Health::Failures is now %1$d."
+                .formatted(NodeSettings.defaults().kernel().health().failures()));
   }
 
   /** A module of an application. */

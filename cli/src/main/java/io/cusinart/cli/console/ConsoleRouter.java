@@ -41,7 +41,7 @@ final class ConsoleRouter implements AutoCloseable {
     }
     List<String> words = wordsOf(line);
     if (words.size() > 1
-        && words.get(0).matches("get|set|help")
+        && words.get(0).matches("get|set|reset|list|help")
         && words.get(1).matches(SupervisorConsole.MODULE + "(::.*)?")) {
       return supervisor.get().ask(line);
     }

@@ -26,8 +26,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = "Shows and changes the settings of running nodes.",
     footer = {
-      "Without a command it reads commands: get MODULE::KEY, set MODULE::KEY VALUE, help [MODULE],",
-      "history [NUMBER]. Words that begin with - go after --, as in `ctl -- set Chat::Offset -1`.",
+      "Without a command it reads commands: get MODULE::KEY, set MODULE::KEY VALUE,",
+      "reset MODULE::KEY, list [MODULE], help [MODULE], history [NUMBER].",
+      "Words that begin with - go after --, as in `ctl -- set Chat::Offset -1`.",
       "A key of cluster.toml, such as execution.queue-bound, may stand for MODULE::KEY."
     })
 public final class CtlCommand implements Callable<Integer> {

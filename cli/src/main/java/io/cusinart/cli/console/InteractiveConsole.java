@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class InteractiveConsole {
 
   private static final String PROMPT = "Command> ";
-  private static final List<String> COMMANDS = List.of("get", "set", "help", "history", "exit");
+  private static final List<String> COMMANDS =
+      List.of("get", "set", "reset", "list", "help", "history", "exit");
   private static final Path HISTORY = Path.of(".cusinart_history");
 
   private final ConsoleRouter client;
@@ -102,8 +103,8 @@ final class InteractiveConsole {
   private Stream<String> completeArgument(String command) {
     try {
       return switch (command) {
-        case "get", "set" -> client.ask("keys").lines().stream();
-        case "help" ->
+        case "get", "set", "reset" -> client.ask("keys").lines().stream();
+        case "help", "list" ->
             client.ask("keys").lines().stream().map(key -> key.replaceAll("::.*", "")).distinct();
         default -> Stream.empty();
       };

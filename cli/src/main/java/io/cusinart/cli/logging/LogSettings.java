@@ -3,6 +3,7 @@ package io.cusinart.cli.logging;
 import ch.qos.logback.classic.Level;
 import com.typesafe.config.Config;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The settings {@code cusinart.log} of the command. Immutable.
@@ -27,11 +28,17 @@ public record LogSettings(boolean json, Level level) {
           "%s must be text or json but is [%s]".formatted(FORMAT, format));
     }
     String name = config.getString(LEVEL);
-    Level level = name.equalsIgnoreCase("WARNING") ? Level.WARN : Level.toLevel(name, null);
+    Level level = findLevel(name).orElse(null);
     if (level == null) {
       throw new IllegalArgumentException(
           "%s must be OFF, ERROR, WARN, INFO, DEBUG or TRACE but is [%s]".formatted(LEVEL, name));
     }
     return new LogSettings(format.equals("json"), level);
+  }
+
+  /** Returns the level that has this name, in any case. */
+  static Optional<Level> findLevel(String name) {
+    return Optional.ofNullable(
+        name.equalsIgnoreCase("WARNING") ? Level.WARN : Level.toLevel(name, null));
   }
 }

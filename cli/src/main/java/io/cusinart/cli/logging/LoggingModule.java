@@ -6,8 +6,10 @@ import ch.qos.logback.classic.LoggerContext;
 import io.cusinart.core.console.Change;
 import io.cusinart.core.console.DynamicConfigurator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The live settings for the log levels of this process: {@code Logging::root}, and {@code
@@ -24,8 +26,15 @@ public final class LoggingModule implements DynamicConfigurator {
 
   private final LoggerContext context;
 
+  /** The loggers that had their own level before any change, by key. */
+  private final Map<String, Level> configured;
+
   public LoggingModule(LoggerContext context) {
     this.context = context;
+    this.configured =
+        context.getLoggerList().stream()
+            .filter(each -> each.getLevel() != null)
+            .collect(Collectors.toUnmodifiableMap(LoggingModule::keyOf, Logger::getLevel));
   }
 
   @Override
@@ -57,16 +66,29 @@ public final class LoggingModule implements DynamicConfigurator {
   @Override
   public Change change(String key, List<String> arguments) {
     Logger logger = logger(key);
-    String level = String.join(" ", arguments);
+    String typed = String.join(" ", arguments);
+    String level = LogSettings.findLevel(typed).map(each -> each.levelStr).orElse(typed);
     if (!LEVELS.contains(level)) {
       throw new IllegalArgumentException(
           "Logging::%s must be one of %s but is [%s]"
-              .formatted(key, String.join(", ", LEVELS), level));
+              .formatted(key, String.join(", ", LEVELS), typed));
     }
     Change change = Change.of(level, () -> logger.setLevel(Level.valueOf(level)));
     return key.equals(ROOT) && VERBOSE.contains(level)
         ? change.asking(level + " for the root logger logs every message. Continue?")
         : change;
+  }
+
+  /** Lets a package that had no level of its own inherit one again. */
+  @Override
+  public Change reset(String key, String before) {
+    Logger logger = logger(key);
+    Level own = configured.get(key);
+    Level level =
+        own != null
+            ? own
+            : context.getLogger(key.replaceFirst("[.$]\\w+$", "")).getEffectiveLevel();
+    return Change.of(level.levelStr, () -> logger.setLevel(own));
   }
 
   private Logger logger(String key) {

@@ -4,10 +4,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +33,14 @@ public final class Configurators {
   private final List<Runnable> onRegister = new CopyOnWriteArrayList<>();
   private final Optional<Storage> storage;
   private final Clock clock;
-  private final Set<SettingName> changed = ConcurrentHashMap.newKeySet();
+
+  /** The values that were set and not reset, also those that no module has accepted yet. */
+  private final SortedMap<SettingName, String> saved = new ConcurrentSkipListMap<>();
+
+  /** For each saved value that is in effect, the value that it has replaced. */
+  private final Map<SettingName, String> configured = new ConcurrentHashMap<>();
+
+  private volatile OverrideListener onOverride = (_, _, _) -> {};
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
   /** Listens to changes of settings. */
@@ -43,13 +51,21 @@ public final class Configurators {
     void changed(String who, String name, String before, String after);
   }
 
+  /** Listens to stored values that differ from the configured ones. */
+  @FunctionalInterface
+  interface OverrideListener {
+
+    /** Called before the stored value is applied, with this registry's lock held. */
+    void overrides(SettingName name, String stored, String configured);
+  }
+
   /** The files in the data directory. Guarded by this registry's lock. */
   private record Storage(StoredSettings settings, ChangeHistory history) {}
 
   private Configurators(Optional<Storage> storage, Clock clock) {
     this.storage = storage;
     this.clock = clock;
-    storage.ifPresent(each -> changed.addAll(each.settings().values().keySet()));
+    storage.ifPresent(each -> saved.putAll(each.settings().values()));
   }
 
   /** Creates an empty registry that stores nothing on disk. */
@@ -99,26 +115,69 @@ public final class Configurators {
       throw new IllegalArgumentException(
           "the module [%s] is already registered; choose another name".formatted(name));
     }
-    storage.ifPresent(
-        each -> each.settings().values().forEach((key, value) -> restore(module, key, value)));
+    restore(module);
   }
 
-  private static void restore(DynamicConfigurator module, SettingName name, String value) {
-    if (!name.module().equals(module.name())) {
-      return;
-    }
-    try {
-      // Skips values already in effect, since a change may restart a running part.
-      if (!module.get(name.key()).equals(value)) {
-        module.change(name.key(), Arrays.asList(value.split(" ", -1))).apply();
+  /** Applies the stored values of a module, in an order that it accepts. */
+  private void restore(DynamicConfigurator module) {
+    var open = new TreeMap<>(saved);
+    open.keySet().removeIf(name -> !name.module().equals(module.name()));
+    var refusals = new HashMap<SettingName, IllegalArgumentException>();
+    open.forEach((name, value) -> {
+      try {
+        String before = get(name);
+        configured.put(name, before);
+        if (!before.equals(value)) {
+          onOverride.overrides(name, value, before);
+        }
+      } catch (IllegalArgumentException unknown) {
+        refusals.put(name, unknown);
       }
-    } catch (IllegalArgumentException refused) {
+    });
+    Passes.untilNoneSucceeds(
+        open.entrySet(), each -> tryToRestore(each.getKey(), each.getValue(), refusals));
+    refusals.forEach((name, refused) -> {
+      configured.remove(name);
       LOG.warn(
-          "The stored value [{}] of [{}] is no longer allowed: {}; set a new one",
-          value,
+          "The stored value [{}] of [{}] is no longer allowed: {}; set a new one, or reset it",
+          open.get(name),
           name,
           refused.getMessage());
+    });
+  }
+
+  /** Returns whether the value was applied by this call. */
+  private boolean tryToRestore(
+      SettingName name, String value, Map<SettingName, IllegalArgumentException> refusals) {
+    refusals.remove(name);
+    try {
+      if (isInEffect(name, value)) {
+        return false;
+      }
+      check(name, wordsOf(value)).apply();
+      return true;
+    } catch (IllegalArgumentException refused) {
+      refusals.put(name, refused);
+      return false;
     }
+  }
+
+  /**
+   * Returns whether applying a value, which may restart a running part, is needless. A key that its
+   * module does not list only inherits its value, as a package does its log level.
+   */
+  private boolean isInEffect(SettingName name, String value) {
+    return get(name).equals(value) && find(name.module()).keys().containsKey(name.key());
+  }
+
+  /** Splits a value that a module shows into the arguments that it accepts. */
+  static List<String> wordsOf(String value) {
+    return List.of(value.split(" ", -1));
+  }
+
+  /** Sets the listener for the modules that register later. */
+  void onOverride(OverrideListener listener) {
+    onOverride = listener;
   }
 
   /** Registers a listener that is called after each later change. */
@@ -126,15 +185,24 @@ public final class Configurators {
     listeners.add(listener);
   }
 
-  /** Returns the value of a setting if it was set on the running node, even to its default. */
+  /**
+   * Returns the value of a setting if it was set on the running node, even to its default, and has
+   * not been reset since.
+   */
   public Optional<String> findChanged(String module, String key) {
     return Optional.of(new SettingName(module, key))
-        .filter(name -> changed.contains(name) && modules.containsKey(module))
+        .filter(name -> saved.containsKey(name) && modules.containsKey(module))
         .map(this::get);
   }
 
-  void markChanged(SettingName name) {
-    changed.add(name);
+  /** Returns the values that were set and not reset, whether or not they are in effect. */
+  SortedMap<SettingName, String> saved() {
+    return Collections.unmodifiableSortedMap(saved);
+  }
+
+  /** Returns the value that a reset restores; empty unless a saved value is in effect. */
+  Optional<String> findConfigured(SettingName name) {
+    return Optional.ofNullable(configured.get(name));
   }
 
   /** Returns the modules by name. */
@@ -156,7 +224,7 @@ public final class Configurators {
     DynamicConfigurator found = modules.get(module);
     if (found == null) {
       throw new IllegalArgumentException(
-          "there is no module [%s]; there are %s"
+          "there is no module [%s]; there are %s; for a module that a program has registered, use `ctl --at' with the address of that program"
               .formatted(RecordConfigurator.clip(module), String.join(", ", modules.keySet())));
     }
     return found;
@@ -173,44 +241,82 @@ public final class Configurators {
   synchronized Change set(SettingName name, List<String> arguments, String who) {
     String before = get(name);
     Change change = check(name, arguments);
-    if (storage.isPresent()) {
-      StoredSettings settings = storage.get().settings();
-      var old = new TreeMap<>(settings.values());
-      settings.put(name, change.value());
-      apply(name, change, () -> settings.write(old));
-    } else {
-      apply(name, change, () -> {});
-    }
-    markChanged(name);
+    save(name, Optional.of(change.value()), change.action());
+    configured.putIfAbsent(name, before);
     LOG.info("[{}] set [{}] from [{}] to [{}]", who, name, before, change.value());
-    listeners.forEach(each -> each.changed(who, name.toString(), before, change.value()));
-    storage.ifPresent(each -> addToHistory(each.history(), name, before, change, who));
+    announce(name, before, change.value(), who);
     return change;
   }
 
   /**
-   * Applies a change, and restores the stored value if the module throws, so that the file always
-   * agrees with the module.
+   * Sets a value that was set for all nodes. One that is in effect already is only stored, so that
+   * it stays when the configuration changes. Blocks and fails like {@link #set}.
    */
-  private static void apply(SettingName name, Change change, Runnable restoreFile) {
+  synchronized void adopt(SettingName name, String value, String who) {
+    if (!isInEffect(name, value)) {
+      set(name, wordsOf(value), who);
+      return;
+    }
+    if (!value.equals(saved.get(name))) {
+      save(name, Optional.of(value), () -> {});
+    }
+    configured.putIfAbsent(name, value);
+  }
+
+  /** Validates a reset without applying it; empty if no saved value is in effect. */
+  Optional<Change> checkReset(SettingName name) {
+    return findConfigured(name).map(value -> find(name.module()).reset(name.key(), value));
+  }
+
+  /**
+   * Removes the saved value of a setting, also one of a module that is not registered, and returns
+   * to the configured value. Blocks and fails like {@link #set}.
+   *
+   * @return the change; empty if no saved value was in effect
+   */
+  synchronized Optional<Change> reset(SettingName name, String who) {
+    Optional<Change> change = checkReset(name);
+    if (change.isPresent()) {
+      String before = get(name);
+      save(name, Optional.empty(), change.get().action());
+      configured.remove(name);
+      LOG.info("[{}] reset [{}] from [{}] to [{}]", who, name, before, change.get().value());
+      announce(name, before, change.get().value(), who + " (reset)");
+    } else if (saved.containsKey(name)) {
+      save(name, Optional.empty(), () -> {});
+    }
+    return change;
+  }
+
+  /**
+   * Stores or removes a value and then runs the module's action. Restores the file if the action
+   * throws, so that the file always agrees with the module.
+   */
+  private void save(SettingName name, Optional<String> value, Runnable action) {
+    var next = new TreeMap<>(saved);
+    value.ifPresentOrElse(each -> next.put(name, each), () -> next.remove(name));
+    storage.ifPresent(each -> each.settings().write(next));
     try {
-      change.apply();
+      action.run();
     } catch (RuntimeException failed) {
-      restoreFile.run();
+      storage.ifPresent(each -> each.settings().write(saved));
       throw new IllegalStateException(
           "%s could not be changed (%s); nothing was changed; see the node's log"
               .formatted(name, failed),
           failed);
     }
+    saved.putAll(next);
+    saved.keySet().retainAll(next.keySet());
   }
 
-  /** Records a change in the history. If that fails, the change itself remains in effect. */
-  private void addToHistory(
-      ChangeHistory history, SettingName name, String before, Change change, String who) {
+  /** Tells the listeners and the history of a change, which stays in effect if the latter fails. */
+  private void announce(SettingName name, String before, String after, String who) {
+    listeners.forEach(each -> each.changed(who, name.toString(), before, after));
+    var entry =
+        new ChangeHistory.Entry(
+            clock.instant().truncatedTo(ChronoUnit.MILLIS), who, name, before, after);
     try {
-      history.add(
-          new ChangeHistory.Entry(
-              clock.instant().truncatedTo(ChronoUnit.MILLIS), who, name, before, change.value()));
+      storage.ifPresent(each -> each.history().add(entry));
     } catch (UncheckedIOException failed) {
       LOG.warn("The change of [{}] by [{}] could not be added to the history", name, who, failed);
     }

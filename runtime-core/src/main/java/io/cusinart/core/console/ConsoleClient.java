@@ -130,7 +130,11 @@ public final class ConsoleClient implements AutoCloseable {
   /** Returns whether a line is a valid command that changes a setting on all nodes. */
   public static boolean changesAllNodes(String line) {
     try {
-      return ConsoleCommand.parse(line) instanceof ConsoleCommand.Put put && put.allNodes();
+      return switch (ConsoleCommand.parse(line)) {
+        case ConsoleCommand.Put put -> put.allNodes();
+        case ConsoleCommand.Reset reset -> reset.allNodes();
+        default -> false;
+      };
     } catch (IllegalArgumentException _) {
       return false;
     }

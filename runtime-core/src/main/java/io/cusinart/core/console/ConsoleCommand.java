@@ -21,6 +21,12 @@ sealed interface ConsoleCommand {
   record Put(SettingName name, List<String> arguments, boolean allNodes, boolean confirmed)
       implements ConsoleCommand {}
 
+  /** Returns a setting to its configured value; {@code confirmed} as in {@link Put}. */
+  record Reset(SettingName name, boolean allNodes, boolean confirmed) implements ConsoleCommand {}
+
+  /** Lists the values of all modules, or of one, with their sources. */
+  record ListValues(Optional<String> module, boolean allNodes) implements ConsoleCommand {}
+
   /** Lists all modules, or the keys of one module. */
   record Help(Optional<String> module) implements ConsoleCommand {}
 
@@ -59,6 +65,12 @@ sealed interface ConsoleCommand {
               List.copyOf(rest.subList(1, rest.size())),
               allNodes,
               options.contains("--yes"));
+      case "reset" ->
+          new Reset(
+              name(rest, rest.size() == 1, "reset MODULE::KEY"),
+              allNodes,
+              options.contains("--yes"));
+      case "list" -> new ListValues(atMostOne(rest, "list [MODULE]"), allNodes);
       case "help" -> new Help(atMostOne(rest, "help [MODULE]"));
       case "history" ->
           new History(
@@ -69,7 +81,7 @@ sealed interface ConsoleCommand {
       case "keys" -> new Keys();
       default ->
           throw new IllegalArgumentException(
-              "unknown command [%s]; the commands are get, set, help, history"
+              "unknown command [%s]; the commands are get, set, reset, list, help, history"
                   .formatted(RecordConfigurator.clip(words.getFirst())));
     };
   }
@@ -77,7 +89,8 @@ sealed interface ConsoleCommand {
   /** Returns whether a node that receives this line may change a setting. */
   static boolean changes(String line) {
     try {
-      return parse(line) instanceof Put;
+      ConsoleCommand command = parse(line);
+      return command instanceof Put || command instanceof Reset;
     } catch (IllegalArgumentException invalid) {
       return false;
     }

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class ConsoleCommandHandler {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConsoleCommandHandler.class);
+  private static final SettingName STRATEGY = new SettingName("Scheduler", "Strategy");
 
   private final String node;
   private final Configurators modules;
@@ -61,7 +63,10 @@ public final class ConsoleCommandHandler {
     return switch (command) {
       case ConsoleCommand.Get(SettingName name, boolean allNodes) ->
           allNodes ? getOfAll(name) : get(name);
-      case ConsoleCommand.Put put -> put.allNodes() ? setOfAll(put, who) : set(put, who);
+      case ConsoleCommand.Put put -> put.allNodes() ? setOfAll(put, who) : setOfOne(put, who);
+      case ConsoleCommand.Reset reset -> reset(reset, who);
+      case ConsoleCommand.ListValues(Optional<String> module, boolean allNodes) ->
+          allNodes ? listOfAll(module) : list(module);
       case ConsoleCommand.Help(Optional<String> module) ->
           ConfigurationView.done(module.map(this::helpOf).orElseGet(this::help));
       case ConsoleCommand.History(int most, boolean allNodes) ->
@@ -90,11 +95,70 @@ public final class ConsoleCommandHandler {
   }
 
   private ConfigurationView change(ConsoleCommand.Put put, String who) {
-    Change change = modules.set(put.name(), put.arguments(), who);
+    return report(put.name(), modules.set(put.name(), put.arguments(), who));
+  }
+
+  private static ConfigurationView report(SettingName name, Change change) {
     var lines = new ArrayList<String>();
-    lines.add("%s is now %s.".formatted(put.name(), change.value()));
+    lines.add("%s is now %s.".formatted(name, change.value()));
     change.restarts().ifPresent(part -> lines.add("Restarting %s.".formatted(part)));
     return ConfigurationView.done(lines);
+  }
+
+  private ConfigurationView setOfOne(ConsoleCommand.Put put, String who) {
+    ConfigurationView view = set(put, who);
+    if (view.kind() != DONE || !put.name().equals(STRATEGY)) {
+      return view;
+    }
+    var lines = new ArrayList<>(view.lines());
+    lines.add("It applies to the tasks that this node submits; for programs, add --all-nodes.");
+    return ConfigurationView.done(lines);
+  }
+
+  /** Validates a reset on this node first, as {@link #setOfAll} does a change. */
+  private ConfigurationView reset(ConsoleCommand.Reset reset, String who) {
+    SettingName name = reset.name();
+    // A value can be reset although its module or key is gone.
+    if (!modules.saved().containsKey(name) && shared.findValue(name).isEmpty()) {
+      var _ = modules.get(name);
+    }
+    Optional<String> question = modules.checkReset(name).flatMap(Change::question);
+    if (question.isPresent() && !reset.confirmed()) {
+      return ConfigurationView.asks(question.get());
+    }
+    if (!reset.allNodes()) {
+      return resetHere(name, who);
+    }
+    String by = "%s at %s".formatted(who, node);
+    return changeAll(
+        RemoteConsole.forward(List.of("reset", name.toString(), "--yes"), by),
+        () -> resetHere(name, who),
+        () -> shared.publishReset(name, by));
+  }
+
+  private ConfigurationView resetHere(SettingName name, String who) {
+    shared.stopRetrying(name);
+    return modules
+        .reset(name, who)
+        .map(change -> report(name, change))
+        .orElseGet(() -> ConfigurationView.done(List.of(name + " has its configured value.")));
+  }
+
+  private ConfigurationView list(Optional<String> module) {
+    Stream<DynamicConfigurator> listed =
+        module
+            .map(each -> Stream.of(modules.find(each)))
+            .orElseGet(modules.modules().values()::stream);
+    return ConfigurationView.done(
+        listed.flatMap(ConsoleCommandHandler::namesOf).map(shared.sources()::describe).toList());
+  }
+
+  private ConfigurationView listOfAll(Optional<String> module) {
+    PeerSettingsClient.Reply own = reply(list(module));
+    List<String> words = Stream.concat(Stream.of("list"), module.stream()).toList();
+    var replies = new ArrayList<>(peers.ask(RemoteConsole.forward(words, node)));
+    replies.add(own);
+    return merge(replies);
   }
 
   /** Returns the latest changes of this node, oldest first. */
@@ -120,17 +184,27 @@ public final class ConsoleCommandHandler {
    * not forwarded, and applies it last, because that may restart its connections.
    */
   private ConfigurationView setOfAll(ConsoleCommand.Put put, String who) {
-    Optional<String> question = openQuestion(put);
-    if (question.isPresent()) {
-      return ConfigurationView.asks(question.get());
+    Change change = modules.check(put.name(), put.arguments());
+    if (change.question().isPresent() && !put.confirmed()) {
+      return ConfigurationView.asks(change.question().get());
     }
     String by = "%s at %s".formatted(who, node);
-    var request = new OperatorRequest.SetSetting(put.name().toString(), put.arguments(), by);
-    var replies = new ArrayList<>(peers.ask(request));
-    ConfigurationView own = set(put, who);
+    // Earlier releases read a value as it is shown, but not in every form that can be typed.
+    List<String> shown = Configurators.wordsOf(change.value());
+    return changeAll(
+        new OperatorRequest.SetSetting(put.name().toString(), shown, by),
+        () -> set(put, who),
+        () -> shared.publish(put.name(), modules.get(put.name()), by));
+  }
+
+  /** Changes the other nodes, then this one, and then tells those that were not reached. */
+  private ConfigurationView changeAll(
+      OperatorRequest forOthers, Supplier<ConfigurationView> here, Runnable publish) {
+    var replies = new ArrayList<>(peers.ask(forOthers));
+    ConfigurationView own = refuseOnFailure(here);
     replies.add(reply(own));
     if (own.kind() == DONE) {
-      shared.publish(put.name(), modules.get(put.name()), by);
+      publish.run();
     }
     return merge(replies);
   }
@@ -167,8 +241,13 @@ public final class ConsoleCommandHandler {
 
   private List<String> names() {
     return modules.modules().values().stream()
-        .flatMap(each -> each.keys().keySet().stream().map(key -> each.name() + "::" + key))
+        .flatMap(ConsoleCommandHandler::namesOf)
+        .map(SettingName::toString)
         .toList();
+  }
+
+  private static Stream<SettingName> namesOf(DynamicConfigurator module) {
+    return module.keys().keySet().stream().map(key -> new SettingName(module.name(), key));
   }
 
   /** Runs a command and turns the exceptions of an invalid or failed change into a refusal. */

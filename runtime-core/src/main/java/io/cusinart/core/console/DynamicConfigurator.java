@@ -43,4 +43,15 @@ public interface DynamicConfigurator {
    *     message is one line with the allowed keys or values
    */
   Change change(String key, List<String> arguments);
+
+  /**
+   * Returns the change that undoes all changes of a key. By default, it sets the configured value.
+   * A module overrides this if a key that is not set inherits its value.
+   *
+   * @param configured the value that {@link #get} returned before the first change
+   * @throws IllegalArgumentException if the values of other keys do not allow that now
+   */
+  default Change reset(String key, String configured) {
+    return change(key, List.of(configured.split(" ", -1)));
+  }
 }

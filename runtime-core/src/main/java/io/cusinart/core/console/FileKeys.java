@@ -3,6 +3,7 @@ package io.cusinart.core.console;
 import static java.util.Map.entry;
 
 import java.util.Map;
+import java.util.Optional;
 
 /** The keys that live settings have in {@code cluster.toml}. Pure. */
 final class FileKeys {
@@ -50,5 +51,13 @@ final class FileKeys {
               .formatted(RecordConfigurator.clip(text)));
     }
     return SettingName.parse(name);
+  }
+
+  /** Returns the path of a setting in the configuration, if it is a setting of the runtime. */
+  static Optional<String> findPath(SettingName name) {
+    return LIVE_NAMES.entrySet().stream()
+        .filter(each -> each.getValue().equals(name.toString()))
+        .map(each -> "cusinart." + each.getKey())
+        .findFirst();
   }
 }

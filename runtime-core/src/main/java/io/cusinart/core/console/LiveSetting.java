@@ -34,7 +34,7 @@ public record LiveSetting<S>(
         help,
         type.allowed(),
         settings -> type.show().apply(get.apply(settings)),
-        (settings, text) -> with.apply(settings, type.read().apply(text)),
+        new TypedWriter<>(type, (settings, text) -> with.apply(settings, type.read().apply(text))),
         Optional.empty());
   }
 
@@ -84,12 +84,20 @@ public record LiveSetting<S>(
 
   /** Returns this key for an enclosing record that has the present record as a component. */
   public <T> LiveSetting<T> of(Function<T, S> part, BiFunction<T, S, T> withPart) {
+    BiFunction<S, String, S> inner = withoutRange();
+    BiFunction<T, String, T> outer =
+        (whole, text) -> withPart.apply(whole, inner.apply(part.apply(whole), text));
     return new LiveSetting<>(
         name,
         help,
         allowed,
         whole -> show.apply(part.apply(whole)),
-        (whole, text) -> withPart.apply(whole, with.apply(part.apply(whole), text)),
+        with instanceof TypedWriter<S> typed ? new TypedWriter<>(typed.type(), outer) : outer,
         restarts);
+  }
+
+  /** Returns {@link #with} without the check of the type's range. */
+  BiFunction<S, String, S> withoutRange() {
+    return with instanceof TypedWriter<S> typed ? typed.unchecked() : with;
   }
 }

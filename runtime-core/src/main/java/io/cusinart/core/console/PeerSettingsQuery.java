@@ -2,6 +2,7 @@ package io.cusinart.core.console;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.operator.NoReplyException;
 import io.cusinart.core.operator.NodeClient;
@@ -64,15 +65,32 @@ public final class PeerSettingsQuery implements PeerSettingsClient {
     return switch (reply) {
       case OperatorReply.Setting(boolean done, List<String> lines) ->
           new Reply(node.value(), done, lines);
+      case OperatorReply.ServiceReply forwarded -> replyOfConsole(node.value(), forwarded);
       case OperatorReply.Refused(String why) -> new Reply(node.value(), false, List.of(why));
       default -> new Reply(node.value(), false, List.of("unexpected reply: " + reply));
     };
   }
 
+  /** A console that does not know a command takes it for one that reads, and rejects its verb. */
+  private static Reply replyOfConsole(String node, OperatorReply.ServiceReply reply) {
+    return switch (reply.result()) {
+      case DONE -> {
+        var view = CommandJson.read(reply.text(), ConfigurationView.class);
+        yield new Reply(node, view.kind() == ConfigurationView.Kind.DONE, view.lines());
+      }
+      case INVALID ->
+          new Reply(
+              node,
+              false,
+              List.of(
+                  "runs a release without this command, and keeps its value until its upgrade"));
+      case UNAVAILABLE, INDETERMINATE, CORRUPT -> new Reply(node, false, List.of(reply.text()));
+    };
+  }
+
   private static Reply failed(NodeInfo node, OperatorRequest request, Throwable failure) {
     Throwable cause = NegotiationFailure.causeOf(failure);
-    boolean maybeChanged =
-        cause instanceof NoReplyException && request instanceof OperatorRequest.SetSetting;
+    boolean maybeChanged = cause instanceof NoReplyException && RemoteConsole.mayChange(request);
     String why =
         (maybeChanged
                 ? "did not reply at %s, its value may have been changed (%s)"

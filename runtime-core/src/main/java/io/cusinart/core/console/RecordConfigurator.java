@@ -46,18 +46,39 @@ public final class RecordConfigurator<S> implements DynamicConfigurator {
   public Change change(String key, List<String> arguments) {
     LiveSetting<S> found = find(key);
     String text = String.join(" ", arguments);
+    if (found.with() instanceof TypedWriter<S> typed && !typed.type().allows(text)) {
+      throw new IllegalArgumentException(notAllowed(found, text));
+    }
+    return changeTo(found, text);
+  }
+
+  /** Also returns to a value outside the key's range, since a file may allow more. */
+  @Override
+  public Change reset(String key, String configured) {
+    return changeTo(find(key), configured);
+  }
+
+  private String notAllowed(LiveSetting<S> key, String text) {
+    return "%s::%s must be %s but is [%s]".formatted(name, key.name(), key.allowed(), clip(text));
+  }
+
+  private Change changeTo(LiveSetting<S> found, String text) {
     S next;
     try {
-      next = found.with().apply(settings.now(), text);
-    } catch (IllegalArgumentException invalid) {
+      next = found.withoutRange().apply(settings.now(), text);
+    } catch (IllegalArgumentException refused) {
+      String refusal =
+          found.with() instanceof TypedWriter<S>
+              ? "%s::%s cannot be [%s]".formatted(name, found.name(), clip(text))
+              : notAllowed(found, text);
+      String reason = refused.getMessage();
       throw new IllegalArgumentException(
-          "%s::%s must be %s but is [%s]".formatted(name, key, found.allowed(), clip(text)),
-          invalid);
+          reason == null ? refusal : refusal + ": " + reason, refused);
     }
     Change change =
         Change.of(
             found.show().apply(next),
-            () -> settings.change(record -> found.with().apply(record, text)));
+            () -> settings.change(record -> found.withoutRange().apply(record, text)));
     boolean unchanged = next.equals(settings.now());
     return unchanged ? change : found.restarts().map(change::restarting).orElse(change);
   }

@@ -3,8 +3,10 @@ package io.cusinart.core.console;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.operator.OperatorRequest;
 import io.cusinart.core.services.Admin;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,9 +39,39 @@ final class RemoteConsole implements Admin.Handler {
     String json = CommandJson.write(new Request(line, by));
     return CommandJson.read(
         ConsoleCommand.changes(line)
-            ? node.change(SERVICE, CHANGE, json, TIMEOUT)
+            ? change(node, line, json)
             : node.query(SERVICE, READ, json, TIMEOUT),
         ConfigurationView.class);
+  }
+
+  private static String change(OperatorClient node, String line, String json) {
+    try {
+      return node.change(SERVICE, CHANGE, json, TIMEOUT);
+    } catch (RuntimeFailure.Invalid refused) {
+      if (ConsoleCommand.parse(line) instanceof ConsoleCommand.Reset) {
+        throw new RuntimeFailure.Invalid(
+            refused.getMessage() + "; if the node runs a release without `reset', upgrade it");
+      }
+      throw refused;
+    }
+  }
+
+  /** Returns the request that makes another node carry out a command, given as words. */
+  static OperatorRequest forward(List<String> words, String by) {
+    String line = CommandTokenizer.join(words);
+    return new OperatorRequest.ServiceCommand(
+        SERVICE, verbOf(line), CommandJson.write(new Request(line, by)), TIMEOUT.toMillis());
+  }
+
+  /** Returns whether a request to another node may change a setting there. */
+  static boolean mayChange(OperatorRequest request) {
+    return request instanceof OperatorRequest.SetSetting
+        || (request instanceof OperatorRequest.ServiceCommand command
+            && command.verb().equals(CHANGE));
+  }
+
+  private static String verbOf(String line) {
+    return ConsoleCommand.changes(line) ? CHANGE : READ;
   }
 
   @Override
@@ -53,7 +85,7 @@ final class RemoteConsole implements Admin.Handler {
     String line = Objects.requireNonNullElse(request.line(), "");
     ConsoleClient.requireOneLine(line);
     // The verb has decided the role that the caller needs.
-    String verb = ConsoleCommand.changes(line) ? CHANGE : READ;
+    String verb = verbOf(line);
     if (!command.verb().equals(verb)) {
       throw new RuntimeFailure.Invalid("the verb of this command must be " + verb);
     }

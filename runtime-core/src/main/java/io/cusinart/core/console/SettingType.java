@@ -1,24 +1,29 @@
 package io.cusinart.core.console;
 
+import io.cusinart.core.internal.values.KeyType;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.regex.Matcher;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
  * Formats and parses the values of one type of setting. Immutable and pure.
  *
  * @param allowed the allowed values, as a phrase that completes "must be …"
- * @param show formats a value so that {@code read} accepts it
- * @param read parses a value; throws IllegalArgumentException if it is not allowed, with a message
- *     that is not shown to users
+ * @param show formats a value so that {@code read} accepts it, also that of earlier releases
+ * @param read parses a value as {@code cluster.toml} does; throws IllegalArgumentException if the
+ *     text is not a value of this type, with a message that is not shown to users
+ * @param range tells the allowed values from the others
  */
-record SettingType<V>(String allowed, Function<V, String> show, Function<String, V> read) {
+record SettingType<V>(
+    String allowed, Function<V, String> show, Function<String, V> read, Predicate<V> range) {
 
-  private static final Pattern QUANTITY = Pattern.compile("([0-9]{1,18}) ?([A-Za-z]{0,3})");
+  /** A number of TOML, whose digits may be grouped. */
+  private static final Pattern GROUPED = Pattern.compile("[+-]?[0-9]++([_.][0-9]++)++");
 
   private static final List<Map.Entry<String, Long>> TIMES =
       List.of(
@@ -43,27 +48,24 @@ record SettingType<V>(String allowed, Function<V, String> show, Function<String,
     return new SettingType<>(
         String.format(Locale.ROOT, "a whole number from %d to %d", least, most),
         String::valueOf,
-        text -> within(Integer.valueOf(text), least, most));
+        text -> (Integer) parse(KeyType.WHOLE, text),
+        within(least, most));
   }
 
   static SettingType<Double> number(double least, double most) {
-    // Every comparison with NaN is false, so NaN has to be excluded by the pattern.
     return new SettingType<>(
         "a number from %s to %s".formatted(least, most),
-        String::valueOf,
-        text -> {
-          if (!text.matches("[0-9]{1,9}([.][0-9]{1,9})?")) {
-            throw new IllegalArgumentException(text);
-          }
-          return within(Double.valueOf(text), least, most);
-        });
+        SettingType::withoutExponent,
+        text -> (Double) parse(KeyType.NUMBER, text),
+        value -> Double.isFinite(value) && least <= value && value <= most);
   }
 
   static SettingType<Duration> time(Duration least, Duration most) {
     return new SettingType<>(
         "a time from %s to %s, such as 500ms, 2s or 1m".formatted(show(least), show(most)),
         SettingType::show,
-        text -> within(Duration.ofNanos(parseQuantity(text, TIMES)), least, most));
+        text -> (Duration) parse(KeyType.TIME, text),
+        within(least, most));
   }
 
   static SettingType<Long> bytes(long least, long most) {
@@ -71,50 +73,51 @@ record SettingType<V>(String allowed, Function<V, String> show, Function<String,
         "a size from %s to %s, such as 500KB or 16MiB"
             .formatted(format(least, SIZES), format(most, SIZES)),
         bytes -> format(bytes, SIZES),
-        text -> within(parseQuantity(text, SIZES), least, most));
+        text -> (Long) parse(KeyType.SIZE, text),
+        within(least, most));
   }
 
   static SettingType<String> word(List<String> words) {
     return new SettingType<>(
         "one of " + String.join(", ", words),
         word -> word,
-        text -> {
-          if (!words.contains(text)) {
-            throw new IllegalArgumentException(text);
-          }
-          return text;
-        });
+        text ->
+            words.contains(text)
+                ? text
+                : words.stream().filter(text.strip()::equalsIgnoreCase).findFirst().orElse(text),
+        words::contains);
+  }
+
+  /** Returns whether the text is a value of this type within its range. */
+  boolean allows(String text) {
+    try {
+      return range.test(read.apply(text));
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
+
+  private static Object parse(KeyType type, String text) {
+    return type.parse(GROUPED.matcher(text).matches() ? text.replace("_", "") : text);
+  }
+
+  /** Formats a number in the only notation that earlier releases read. */
+  private static String withoutExponent(double value) {
+    // Adding zero removes the sign of -0.0.
+    String text = String.valueOf(value + 0.0);
+    if (!text.contains("E")) {
+      return text;
+    }
+    BigDecimal exact = new BigDecimal(text).stripTrailingZeros();
+    return exact.setScale(Math.max(1, exact.scale())).toPlainString();
   }
 
   private static String show(Duration time) {
     return format(time.toNanos(), TIMES);
   }
 
-  private static <V extends Comparable<V>> V within(V value, V least, V most) {
-    if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-      throw new IllegalArgumentException(String.valueOf(value));
-    }
-    return value;
-  }
-
-  /**
-   * Parses a number with its unit. The unit is mandatory, because a bare number could mean seconds
-   * as well as milliseconds.
-   */
-  private static long parseQuantity(String text, List<Map.Entry<String, Long>> units) {
-    Matcher parts = QUANTITY.matcher(text);
-    if (parts.matches()) {
-      for (Map.Entry<String, Long> unit : units) {
-        if (unit.getKey().equals(parts.group(2))) {
-          try {
-            return Math.multiplyExact(Long.parseLong(parts.group(1)), unit.getValue());
-          } catch (ArithmeticException overflow) {
-            throw new IllegalArgumentException(text, overflow);
-          }
-        }
-      }
-    }
-    throw new IllegalArgumentException(text);
+  private static <V extends Comparable<V>> Predicate<V> within(V least, V most) {
+    return value -> value.compareTo(least) >= 0 && value.compareTo(most) <= 0;
   }
 
   /** Formats the value in the largest unit that divides it evenly. */

@@ -59,18 +59,15 @@ final class StoredSettings {
   }
 
   /**
-   * Stores a value. Blocks until it is on disk.
+   * Replaces all values. Blocks until they are on disk.
    *
+   * @throws IllegalArgumentException if the file cannot hold the values
    * @throws UncheckedIOException if the file cannot be written; it then keeps its previous content
    */
-  void put(SettingName name, String value) {
-    var next = new TreeMap<>(values);
-    next.put(name, value);
-    write(next);
-  }
-
-  /** Replaces all values. Blocks until they are on disk. */
   void write(SortedMap<SettingName, String> next) {
+    if (next.values().stream().anyMatch(value -> value.contains("\n") || value.contains("\r"))) {
+      throw new IllegalArgumentException("a value with a line break cannot be stored; remove it");
+    }
     byte[] bytes = format(next);
     if (bytes.length > MAX_BYTES) {
       throw new IllegalArgumentException(

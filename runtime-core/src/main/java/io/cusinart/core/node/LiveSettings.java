@@ -1,5 +1,7 @@
 package io.cusinart.core.node;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.console.AtomicSettings;
 import io.cusinart.core.console.Configurators;
 import io.cusinart.core.console.ConsoleCommandHandler;
@@ -31,11 +33,11 @@ final class LiveSettings {
   private final Configurators configurators;
   private final SharedSettings shared;
 
-  private LiveSettings(NodeSettings start, Configurators configurators) {
+  private LiveSettings(NodeSettings start, Configurators configurators, Config config) {
     this.start = start;
     this.kernel = new AtomicSettings<>(start.kernel());
     this.configurators = configurators;
-    this.shared = new SharedSettings(configurators, directory(start));
+    this.shared = new SharedSettings(configurators, directory(start), config);
   }
 
   /**
@@ -48,7 +50,9 @@ final class LiveSettings {
     directory.ifPresent(ConsoleSocket::prepare);
     var live =
         new LiveSettings(
-            settings, directory.map(Configurators::in).orElseGet(Configurators::inMemory));
+            settings,
+            directory.map(Configurators::in).orElseGet(Configurators::inMemory),
+            extensions.plugins().config().orElseGet(ConfigFactory::empty));
     KernelLiveSettings.of(live.kernel, extensions).forEach(live.configurators::register);
     return live;
   }

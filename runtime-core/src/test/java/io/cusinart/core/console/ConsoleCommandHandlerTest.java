@@ -71,15 +71,20 @@ final class ConsoleCommandHandlerTest {
     "set TCP::Pause 60s, 1m",
     "set TCP::Share 0.25, 0.25",
     "set TCP::Size 16 MiB, 16MiB",
-    "set TCP::Size 1500, ''",
+    "set TCP::Size 500KB, 500KB",
+    "set TCP::Size 1500, 1500B",
+    "set TCP::Size 100_000_000, 100MB",
+    "set TCP::Size 1.5 kib, 1536B",
+    "set TCP::Pause 1.5 s, 1500ms",
+    "set TCP::Pause 2 Min, 2m",
+    "set TCP::MaxConnections 1e2, 100",
+    "set TCP::Share 5.0E-4, 0.0005",
+    "set TCP::Share -0.0, 0.0",
+    "set TCP::Mode FAST, fast",
     "set TCP::Mode fast, fast"
   })
   void shownValueCanBeSetAgain(String line, String shown) {
     String reply = execute(line);
-    if (shown.isEmpty()) {
-      assertThat(reply).startsWith("REFUSED");
-      return;
-    }
     String key = CommandTokenizer.of(line).get(1);
 
     assertThat(reply).isEqualTo("DONE\n%s is now %s.".formatted(key, shown));
@@ -96,20 +101,26 @@ final class ConsoleCommandHandlerTest {
         "set TCP::MaxConnections 0",
         "set TCP::MaxConnections 5001",
         "set TCP::MaxConnections NaN",
-        "set TCP::MaxConnections 1e3",
+        "set TCP::MaxConnections 1.5",
+        "set TCP::MaxConnections 4294967297",
         "set TCP::MaxConnections 10 00",
+        "set TCP::Size 1e30 GB",
+        "set TCP::Size -1",
+        "reset",
+        "reset TCP::Share 1",
+        "reset TCP::Nothing",
+        "reset Nothing::Share",
+        "list Nothing",
+        "list TCP Share",
         "set TCP::MaxConnections ''",
         "set TCP::Share NaN",
         "set TCP::Share Infinity",
         "set TCP::Share -0.1",
         "set TCP::Share 1.0000001",
-        "set TCP::Share 0x1p-1",
         "set TCP::Pause 5",
         "set TCP::Pause 2h",
         "set TCP::Pause -5s",
         "set TCP::Pause 999999999999999999h",
-        "set TCP::Mode FAST",
-        "set TCP::Size 1e3B",
         "set TCP::Nothing 1",
         "set Nothing::MaxConnections 1",
         "set TCP:MaxConnections 1",
@@ -222,6 +233,25 @@ final class ConsoleCommandHandlerTest {
     assertThat(asked)
         .containsExactly(
             new OperatorRequest.SetSetting("TCP::MaxConnections", List.of("7"), "ada at b"));
+  }
+
+  @Test
+  void valueIsForwardedInTheFormThatEarlierReleasesRead() {
+    execute("set TCP::Share 5e-4 --all-nodes");
+
+    assertThat(asked)
+        .containsExactly(
+            new OperatorRequest.SetSetting("TCP::Share", List.of("0.0005"), "ada at b"));
+  }
+
+  @Test
+  void riskyResetIsMadeOnlyAfterConfirmation() {
+    modules.register(new ConfirmingModule());
+    execute("set Careful::Key on --yes");
+
+    assertThat(execute("reset Careful::Key --all-nodes")).isEqualTo("ASKS\nReally?");
+    assertThat(asked).isEmpty();
+    assertThat(execute("reset Careful::Key --yes")).isEqualTo("DONE\nCareful::Key is now off.");
   }
 
   /** Fails if {@code --all-nodes} is ignored, so that only the changes of this node are printed. */

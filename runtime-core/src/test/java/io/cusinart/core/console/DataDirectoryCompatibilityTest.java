@@ -38,7 +38,7 @@ final class DataDirectoryCompatibilityTest {
           .containsExactly(21_361, 27_027);
     }
     var shared = new ArrayList<Fact>();
-    new SharedSettings(Configurators.inMemory(), Optional.of(directory)).publishTo(shared::add);
+    new SharedSettings(Configurators.in(directory), Optional.of(directory)).publishTo(shared::add);
 
     assertThat(shared).hasSize(2).asString().contains("8000", "least-loaded");
     assertThat(ChangeHistory.in(directory).last(9))

@@ -2,6 +2,7 @@ package io.cusinart.core.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.facts.Fact.SharedSetting;
 import java.io.IOException;
@@ -34,7 +35,7 @@ final class SharedSettingsTest {
   void start() {
     live = new AtomicSettings<>(Sample.FIRST);
     modules = Configurators.in(directory, AT_NOON);
-    shared = new SharedSettings(modules, Optional.of(directory), AT_NOON);
+    shared = new SharedSettings(modules, Optional.of(directory), ConfigFactory.empty(), AT_NOON);
     modules.register(Sample.module(live));
     published.clear();
     shared.publishTo(published::add);
