@@ -59,6 +59,9 @@ final class ConnectionGrowthTest {
     var _ = console.answer("set TCP::MaxConnections 1024", "ada");
 
     assertThat(limitOf(node)).isEqualTo(1_024);
+
+    var _ = console.answer("reset TCP::MaxConnections", "ada");
+    assertThat(limitOf(node)).isEqualTo(1_600);
   }
 
   @Test
