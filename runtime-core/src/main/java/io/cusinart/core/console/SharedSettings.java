@@ -14,7 +14,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -104,8 +103,8 @@ public final class SharedSettings {
   }
 
   private Optional<SharedSetting> findLatest(String name) {
-    return Stream.of(applied.get(resetOf(name)), applied.get(name))
-        .filter(Objects::nonNull)
+    return Stream.of(resetOf(name), name)
+        .flatMap(each -> Optional.ofNullable(applied.get(each)).stream())
         .reduce((reset, value) -> value.atMillis() > reset.atMillis() ? value : reset);
   }
 
