@@ -1,6 +1,8 @@
 package io.cusinart.files.internal.s3;
 
 import io.cusinart.files.internal.directory.LocatedObject;
+import io.cusinart.files.internal.directory.RefusedException;
+import io.cusinart.files.internal.directory.RefusedException.Reason;
 import io.cusinart.files.internal.objects.ContentReader;
 import io.cusinart.files.internal.objects.ContentWriter;
 import io.cusinart.files.internal.objects.FileStore;
@@ -10,17 +12,30 @@ record CopySource(String bucket, LocatedObject object) {
 
   static final String HEADER = "x-amz-copy-source";
 
+  private static final String PLUS_HINT = "; + is a space in " + HEADER + ", so send a plus as %2B";
+
   /** Finds the object with the chunks of a range, and checks the conditions on it. */
   static CopySource find(FileStore store, S3Request request, ByteRange range) {
     String[] pathAndQuery = request.header(HEADER).split("\\?", 2);
     if (pathAndQuery.length > 1) {
       S3Router.checkVersion(S3Request.parseQuery(pathAndQuery[1]).getOrDefault("versionId", ""));
     }
-    String[] names = UriCoding.decode(pathAndQuery[0]).replaceFirst("^/", "").split("/", 2);
+    // As in S3, a plus is a space here, although it is a plus in the path of a request.
+    String path = UriCoding.decode(pathAndQuery[0].replace('+', ' '));
+    String[] names = path.replaceFirst("^/", "").split("/", 2);
     if (names.length < 2) {
       throw S3Exception.invalid(HEADER + " must be BUCKET/KEY");
     }
-    LocatedObject object = store.lookup(names[0], names[1], range.from(), range.to());
+    LocatedObject object;
+    try {
+      object = store.lookup(names[0], names[1], range.from(), range.to());
+    } catch (RefusedException refused) {
+      // The key with the plus is not tried: a repeated move would then copy another object.
+      if (refused.reason() == Reason.NO_SUCH_KEY && pathAndQuery[0].contains("+")) {
+        throw new RefusedException(Reason.NO_SUCH_KEY, refused.text() + PLUS_HINT);
+      }
+      throw refused;
+    }
     if (!Preconditions.checkRead(request, HEADER + "-", object.entry())) {
       throw S3Exception.preconditionFailed();
     }
