@@ -12,11 +12,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,7 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +44,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3Configuration;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
@@ -334,6 +338,106 @@ final class S3ClientTest {
         "NoSuchUpload",
         () -> s3.abortMultipartUpload(each -> each.bucket(B).key("up/1").uploadId(id)));
     assertThat(get("up/1", _ -> {})).isEqualTo("p2");
+  }
+
+  /** Uploads parts with their CRC32, and returns the request that completes the upload. */
+  private CompleteMultipartUploadRequest uploadParts(String key, byte[]... contents) {
+    String id = s3.createMultipartUpload(each -> each.bucket(B).key(key)).uploadId();
+    var parts = new ArrayList<CompletedPart>();
+    for (byte[] content : contents) {
+      int number = parts.size() + 1;
+      var stored =
+          s3.uploadPart(
+              each ->
+                  each.bucket(B)
+                      .key(key)
+                      .uploadId(id)
+                      .partNumber(number)
+                      .checksumAlgorithm(ChecksumAlgorithm.CRC32),
+              RequestBody.fromBytes(content));
+      parts.add(
+          CompletedPart.builder()
+              .partNumber(number)
+              .eTag(stored.eTag())
+              .checksumCRC32(stored.checksumCRC32())
+              .build());
+    }
+    return CompleteMultipartUploadRequest.builder()
+        .bucket(B)
+        .key(key)
+        .uploadId(id)
+        .multipartUpload(it -> it.parts(parts))
+        .build();
+  }
+
+  private void assertNotCompleted(
+      String code, CompleteMultipartUploadRequest request, CompletedPart... parts) {
+    var changed = request.toBuilder().multipartUpload(it -> it.parts(parts)).build();
+    assertError(400, code, () -> s3.completeMultipartUpload(changed));
+  }
+
+  @Test
+  void anUploadWithAWrongSizeOrChecksumIsRefusedAndStaysOpen() throws IOException {
+    byte[] content = randomBytes((5 << 20) + 3);
+    var crc = new CRC32();
+    crc.update(content);
+    String checksum =
+        Base64.getEncoder()
+            .encodeToString(ByteBuffer.allocate(4).putInt((int) crc.getValue()).array());
+    var plain =
+        uploadParts(
+            "claims",
+            Arrays.copyOf(content, 5 << 20),
+            Arrays.copyOfRange(content, 5 << 20, content.length));
+    var sized = plain.copy(it -> it.mpuObjectSize((long) content.length));
+    var summed = plain.copy(it -> it.checksumCRC32(checksum));
+    CompletedPart first = plain.multipartUpload().parts().getFirst();
+    CompletedPart last = plain.multipartUpload().parts().getLast();
+
+    assertNotCompleted("InvalidRequest", sized, first);
+    assertNotCompleted("BadDigest", summed, first);
+    assertNotCompleted("InvalidPartOrder", summed, last, first);
+    assertNotCompleted("InvalidPart", sized, first, last.copy(it -> it.eTag(first.eTag())));
+    assertError(404, "NoSuchKey", () -> get("claims", _ -> {}));
+
+    var right = sized.copy(it -> it.checksumCRC32(checksum));
+    String etag = s3.completeMultipartUpload(right).eTag();
+    assertThat(s3.completeMultipartUpload(right).eTag()).isEqualTo(etag);
+    assertContent(cluster.store("a"), B, "claims", content);
+    s3.deleteObject(each -> each.bucket(B).key("claims"));
+    assertError(404, "NoSuchUpload", () -> s3.completeMultipartUpload(right));
+  }
+
+  /** Copies by a header that the SDK does not encode. */
+  @SuppressWarnings("deprecation")
+  private String copy(String source) {
+    s3.copyObject(
+        each -> each.copySource(B + "/" + source).destinationBucket(B).destinationKey("copied"));
+    return get("copied", _ -> {});
+  }
+
+  @Test
+  @SuppressWarnings("deprecation") // The SDK does not encode copySource.
+  void aPlusInTheSourceOfACopyIsASpace() {
+    String etag = put("C notes", "space", _ -> {});
+    put("C+notes", "plus", _ -> {});
+    String id = s3.createMultipartUpload(each -> each.bucket(B).key("copied")).uploadId();
+
+    assertThat(copy("C+notes")).isEqualTo("space");
+    assertThat(copy("C%2Bnotes")).isEqualTo("plus");
+    assertThat(copy("C%20notes")).isEqualTo("space");
+    var part =
+        s3.uploadPartCopy(each ->
+            each.copySource(B + "/C+notes")
+                .destinationBucket(B)
+                .destinationKey("copied")
+                .uploadId(id)
+                .partNumber(1));
+    assertThat(part.copyPartResult().eTag()).isEqualTo(etag);
+
+    s3.deleteObject(each -> each.bucket(B).key("C notes"));
+    assertError(404, "NoSuchKey", () -> copy("C+notes"));
+    assertThatThrownBy(() -> copy("C+notes")).hasMessageContaining("send a plus as %2B");
   }
 
   @Test

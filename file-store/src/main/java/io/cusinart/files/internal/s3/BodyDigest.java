@@ -36,11 +36,12 @@ record BodyDigest(Sink sink, Supplier<byte[]> result) {
   }
 
   private static BodyDigest of(Checksum sum, int bytes) {
-    return new BodyDigest(
-        sum::update,
-        () -> {
-          byte[] all = ByteBuffer.allocate(Long.BYTES).putLong(sum.getValue()).array();
-          return Arrays.copyOfRange(all, Long.BYTES - bytes, Long.BYTES);
-        });
+    return new BodyDigest(sum::update, () -> toBytes(sum.getValue(), bytes));
+  }
+
+  /** Returns a CRC as S3 sends it, with the highest byte first. */
+  static byte[] toBytes(long crc, int bytes) {
+    byte[] all = ByteBuffer.allocate(Long.BYTES).putLong(crc).array();
+    return Arrays.copyOfRange(all, Long.BYTES - bytes, Long.BYTES);
   }
 }

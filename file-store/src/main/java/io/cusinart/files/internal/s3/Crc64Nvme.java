@@ -6,7 +6,7 @@ import java.util.zip.Checksum;
 /** CRC-64/NVME, the default checksum of recent AWS tools, by a table (Sarwate, 1988). */
 final class Crc64Nvme implements Checksum {
 
-  private static final long REFLECTED_POLYNOMIAL = 0x9A6C_9329_AC4B_C9B5L;
+  static final long REFLECTED_POLYNOMIAL = 0x9A6C_9329_AC4B_C9B5L;
   private static final long[] TABLE = LongStream.range(0, 256).map(Crc64Nvme::divide).toArray();
 
   private long state = -1;

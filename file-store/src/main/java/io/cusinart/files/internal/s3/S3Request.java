@@ -94,6 +94,16 @@ record S3Request(
     return headers.getOrDefault(name, "");
   }
 
+  /** Returns a header that is a number of bytes; -1 if it is absent. */
+  long length(String name) {
+    String text = header(name);
+    if (!text.matches("[0-9]{0,18}")) {
+      throw S3Exception.invalid(
+          "%s must be a number but is [%s]".formatted(name, S3Exception.shown(text)));
+    }
+    return text.isEmpty() ? -1 : Long.parseLong(text);
+  }
+
   /** Returns a parameter; empty if it is absent. */
   String parameter(String name) {
     return query.getOrDefault(name, "");

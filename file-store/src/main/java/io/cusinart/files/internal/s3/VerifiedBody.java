@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class VerifiedBody {
 
-  private static final String CHECKSUM = "x-amz-checksum-";
+  static final String CHECKSUM = "x-amz-checksum-";
   private static final String SIGNED_CHUNKS = "STREAMING-AWS4-HMAC-SHA256-PAYLOAD";
   private static final Set<String> STREAMED =
       Set.of(SIGNED_CHUNKS, SIGNED_CHUNKS + "-TRAILER", "STREAMING-UNSIGNED-PAYLOAD-TRAILER");
@@ -64,7 +64,7 @@ final class VerifiedBody {
 
   /** Tests whether the client has announced a body of more than this size. */
   boolean isDeclaredLargerThan(long bytes) {
-    return declaredLength("content-length") > bytes;
+    return request.length("content-length") > bytes;
   }
 
   /** Tests whether the signed hash or Content-MD5 shows that the client means an empty body. */
@@ -78,7 +78,7 @@ final class VerifiedBody {
     var refusal =
         new S3Exception(
             400, "UnexpectedContent", "this request must have no body; nothing was changed");
-    if (STREAMED.contains(payloadHash) && declaredLength("content-length") != 0) {
+    if (STREAMED.contains(payloadHash) && request.length("content-length") != 0) {
       transfer(
           (_, _, _) -> {
             throw refusal;
@@ -86,7 +86,7 @@ final class VerifiedBody {
           Long.MAX_VALUE,
           false);
     } else {
-      long declared = declaredLength("content-length");
+      long declared = request.length("content-length");
       if (declared > 0 || (declared < 0 && source.get().length > 0)) {
         throw refusal;
       }
@@ -101,7 +101,7 @@ final class VerifiedBody {
   private void transfer(BodyDigest.Sink sink, long maxBytes, boolean ownChecksums) {
     boolean streamed = STREAMED.contains(payloadHash);
     Optional<BodyDigest> sha256 = digestOfPayload(streamed);
-    long declared = declaredLength(streamed ? "x-amz-decoded-content-length" : "content-length");
+    long declared = request.length(streamed ? "x-amz-decoded-content-length" : "content-length");
     checkSize(declared, maxBytes);
     Map<String, BodyDigest> digests = ownChecksums ? digestsOfChecksums() : Map.of();
     List<BodyDigest> all = Stream.concat(sha256.stream(), digests.values().stream()).toList();
@@ -141,15 +141,6 @@ final class VerifiedBody {
       throw S3Exception.notImplemented("x-amz-content-sha256: " + payloadHash);
     }
     return Optional.empty();
-  }
-
-  private long declaredLength(String header) {
-    String text = request.header(header);
-    if (!text.matches("[0-9]{0,18}")) {
-      throw S3Exception.invalid(
-          "%s must be a number but is [%s]".formatted(header, S3Exception.shown(text)));
-    }
-    return text.isEmpty() ? -1 : Long.parseLong(text);
   }
 
   private static void checkSize(long bytes, long maxBytes) {
