@@ -105,7 +105,6 @@ final class CtlIT extends CommandFixture {
               """
               1024
               TCP::MaxConnections is now 1000.
-              Restarting StreamManager.
               Modules:
                 Execution
                 Health

@@ -3,6 +3,7 @@ package io.cusinart.core.node;
 import com.typesafe.config.Config;
 import io.cusinart.core.internal.programs.DescriptorTable;
 import io.cusinart.core.settings.ReferenceConf;
+import io.cusinart.core.settings.TransportSettings;
 
 /** Tells the transport the size of the cluster, and whether its limit is the default. Stateless. */
 final class ConnectionGrowth {
@@ -11,13 +12,17 @@ final class ConnectionGrowth {
 
   private ConnectionGrowth() {}
 
-  /** Lets a node's limit grow unless it is set in a file, in code or while the node runs. */
-  static void enable(RejoinState node, Config config) {
+  /**
+   * Lets a node's limit grow unless it is set in a file, in code or while the node runs.
+   *
+   * @param requested the settings without saved changes, which can be undone
+   */
+  static void enable(RejoinState node, Config config, TransportSettings requested) {
     LiveSettings live = node.live();
     boolean unset =
         config.hasPath(SETTING)
             && ReferenceConf.isDefault(config, SETTING)
-            && config.getInt(SETTING) == live.kernel().transport().maxAccepted();
+            && config.getInt(SETTING) == requested.maxAccepted();
     node.streams()
         .growLimits(
             () -> node.membership().now().nodes().size(),

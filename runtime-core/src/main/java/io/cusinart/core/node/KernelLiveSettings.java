@@ -52,8 +52,7 @@ final class KernelLiveSettings {
         LiveSetting.<TransportSettings>whole(
                 "MaxConnections", "limit of incoming connections", 1, 1_000_000)
             .in(TransportSettings::maxAccepted, TransportSettings::withMaxAccepted)
-            .of(KernelSettings::transport, KernelSettings::withTransport)
-            .restarting(STREAMS),
+            .of(KernelSettings::transport, KernelSettings::withTransport),
         LiveSetting.<TransportSettings>time(
                 "IdleTime", "time after which an idle connection is closed", MILLI, DAY)
             .in(

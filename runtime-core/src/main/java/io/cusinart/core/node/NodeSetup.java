@@ -2,7 +2,6 @@ package io.cusinart.core.node;
 
 import com.typesafe.config.Config;
 import io.cusinart.api.Options;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.blocks.BlockSettings;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.internal.code.CodeSettings;
@@ -13,18 +12,10 @@ import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
-import io.cusinart.core.settings.TransportSettings;
 import io.cusinart.core.task.RetryBudget;
 import io.cusinart.core.task.TaskStateMachine;
-import io.cusinart.core.transport.NegotiationFailure;
-import io.cusinart.core.transport.StreamManager;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The arguments of a node's start. Immutable.
@@ -39,9 +30,6 @@ record NodeSetup(
     NodeHooks hooks,
     RetryBudget budget,
     Function<Options, TaskStateMachine> stateMachines) {
-
-  private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
-  private static final Duration RESTART_DELAY = Duration.ofMillis(200);
 
   /** A node that has opened its port and its data directory, and has no incarnation yet. */
   record Opened(RejoinState state, IncarnationStarter starter, JoinSettings join) {}
@@ -100,11 +88,11 @@ record NodeSetup(
         new RejoinState(
             settings,
             NodeDependencies.of(live, identity, configured, hooks, budget, stateMachines));
-    ConnectionGrowth.enable(state, config);
+    ConnectionGrowth.enable(state, config, requested.kernel().transport());
     var _ = extensions.readyAfter().thenRun(state.diagnostics()::onServicesStarted);
     live.onChange(kernel -> kernel.cluster().size(), _ -> state.membership().update());
-    live.onChange(
-        KernelSettings::transport, kernel -> restartSoon(state.streams(), kernel.transport()));
+    var transport = new LiveTransport(state.streams());
+    live.onChange(KernelSettings::transport, kernel -> transport.apply(kernel.transport()));
     try {
       return new Opened(
           state,
@@ -121,26 +109,5 @@ record NodeSetup(
     return client.isPresent() && join.waitForCluster() && requested.kernel().data().isKept()
         ? requested.withCluster(client.get().askClusterName())
         : requested;
-  }
-
-  /**
-   * Restarts the streams after a short delay, because the reply to the request for the restart may
-   * still be in transit on one of their connections.
-   */
-  private static void restartSoon(StreamManager streams, TransportSettings next) {
-    CompletableFuture.delayedExecutor(RESTART_DELAY.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(() -> {
-          var _ =
-              streams
-                  .restart(next)
-                  .exceptionally(failed -> {
-                    // The node was closed in the meantime, so there is nothing to restart.
-                    if (NegotiationFailure.causeOf(failed) instanceof RuntimeFailure.Invalid) {
-                      LOG.error(
-                          "The streams could not be restarted; change the setting again", failed);
-                    }
-                    return null;
-                  });
-        });
   }
 }

@@ -78,18 +78,12 @@ public final class StreamManager implements AutoCloseable {
     if (ofWorker) {
       Lz4Library.preferNative();
     }
-    // If this node is configured to send zstd, the library is loaded now, so that a missing one is
-    // logged at startup and not at the first large result.
-    boolean readsZstd =
-        settings.channel().compression().equals("zstd")
-            ? ZstdLibrary.isLoaded()
-            : (ofWorker || ZstdLibrary.hasNativeAccess()) && ZstdLibrary.canBeLoaded();
     this.pipelines =
         new Pipelines(
             new ChannelBootstraps(identity.orElse(null)),
             connections,
             () -> settings().pool(),
-            readsZstd);
+            ZstdLibrary.isReadable(settings.channel().compression(), ofWorker));
     this.group =
         new MultiThreadIoEventLoopGroup(
             settings.effectiveEventLoops(),
@@ -204,6 +198,11 @@ public final class StreamManager implements AutoCloseable {
   /** Returns the current settings. */
   public TransportSettings settings() {
     return settings;
+  }
+
+  /** Replaces the settings for new connections. Open ones stay, even beyond a lower limit. */
+  public void setSettings(TransportSettings next) {
+    settings = next;
   }
 
   /** Returns the log of rejected peers, which services that check roles share. */

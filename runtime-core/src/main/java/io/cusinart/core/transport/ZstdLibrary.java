@@ -52,6 +52,17 @@ final class ZstdLibrary {
     return Loading.SUCCEEDED;
   }
 
+  /**
+   * Returns whether a node that sends with this compression can read zstd. If it sends zstd, the
+   * library is loaded now, so that a missing one is logged at startup and not at the first large
+   * result.
+   */
+  static boolean isReadable(String compression, boolean ofWorker) {
+    return compression.equals("zstd")
+        ? isLoaded()
+        : (ofWorker || hasNativeAccess()) && canBeLoaded();
+  }
+
   /** Returns whether the library could be loaded, without loading it. */
   static boolean canBeLoaded() {
     return System.getProperty(INSTALLED_PROPERTY) != null || canExecuteIn(directory());

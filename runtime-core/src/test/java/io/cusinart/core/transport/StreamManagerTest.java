@@ -86,6 +86,27 @@ final class StreamManagerTest extends EchoStreamFixture {
   }
 
   @Test
+  void changedLimitAppliesToNewConnectionsOnly() {
+    var server = serverWithTwoConnections();
+    var address = server.address();
+    var channels = new ArrayList<CommunicationChannel<byte[], byte[]>>();
+    channels.add(resultOf(open(resources.node(Peers.pool()), address, new RecordingListener())));
+    channels.add(resultOf(open(resources.node(Peers.pool()), address, new RecordingListener())));
+
+    server.setSettings(server.settings().withMaxAccepted(3));
+    channels.add(resultOf(open(resources.node(Peers.pool()), address, new RecordingListener())));
+    server.setSettings(server.settings().withMaxAccepted(1));
+
+    Peers.assertFailsWith(
+        open(resources.node(Peers.pool()), address, new RecordingListener()),
+        Kind.UNREACHABLE,
+        "too many connections: 1 are allowed");
+    for (var each : channels) {
+      assertThat(resultOf(each.request(new byte[] {1}, Duration.ofSeconds(9)))).containsExactly(1);
+    }
+  }
+
+  @Test
   void limitThatHasGrownWithTheMembersAdmitsMoreAndStillRefuses() {
     var server = serverWithTwoConnections();
     server.growLimits(() -> 1, () -> true, () -> 12);
