@@ -18,6 +18,9 @@ final class SettingSources {
   /** The source of a value that a module or a program has chosen in its own way. */
   private static final String CONFIGURED = "configured";
 
+  /** The start of the user's name under which self-healing changes the size of the cluster. */
+  private static final String RECONCILER = "the reconciler ";
+
   private final Configurators modules;
   private final Config config;
   private final Function<SettingName, Optional<SharedSetting>> shared;
@@ -56,10 +59,14 @@ final class SettingSources {
     return "%s = %s (%s)".formatted(name, value, source);
   }
 
-  /** Warns that a saved value overrides a configured one, unless that is only the default. */
+  /**
+   * Warns that a saved value overrides a configured one, unless that is only the default. The size
+   * that a reconciler has set is left out too, because it must not be undone.
+   */
   void warnOfOverride(SettingName name, String saved, String configured) {
     String origin = originOf(name, configured);
-    if (!origin.equals(DEFAULT)) {
+    Optional<String> by = findShared(name, saved).map(SharedSetting::by);
+    if (!origin.equals(DEFAULT) && by.filter(user -> user.startsWith(RECONCILER)).isEmpty()) {
       LOG.warn(
           "The saved value [{}] of [{}] overrides [{}] ({}); to undo that, run `cusinart ctl reset {}{}'",
           saved,
@@ -67,7 +74,7 @@ final class SettingSources {
           configured,
           origin,
           CommandTokenizer.join(List.of(name.toString())),
-          findShared(name, saved).isPresent() ? " --all-nodes" : "");
+          by.isPresent() ? " --all-nodes" : "");
     }
   }
 

@@ -224,6 +224,8 @@ final class ResetTest {
     start("a", 100).run("set TCP::MaxConnections 7 --all-nodes");
     start("a", 7);
     start("a", "", 1_024);
+    start("b", 100).shared().setForAllNodes(KEY, "7", "the reconciler on a");
+    start("b", 100);
     assertThat(log.lines()).isEmpty();
 
     start("a", 200);
