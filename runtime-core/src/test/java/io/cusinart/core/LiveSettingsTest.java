@@ -98,12 +98,12 @@ final class LiveSettingsTest {
   /** Turns red when the streams do not restart, or restart before the answer has arrived. */
   @Test
   void restartedStreamsCarryTasksAgain() throws Exception {
-    assertThat(ask(2, "set TCP::MaxConnections 500 --all-nodes"))
+    assertThat(ask(2, "set TCP::IdleTime 50s --all-nodes"))
         .isEqualTo(
             """
-            local-1: TCP::MaxConnections is now 500.
+            local-1: TCP::IdleTime is now 50s.
             local-1: Restarting StreamManager.
-            local-2: TCP::MaxConnections is now 500.
+            local-2: TCP::IdleTime is now 50s.
             local-2: Restarting StreamManager.\
             """);
 
@@ -120,8 +120,7 @@ final class LiveSettingsTest {
                         .toCompletableFuture()
                         .get())
                 .isEqualTo("x!"));
-    assertThat(ask(1, "get --all-nodes TCP::MaxConnections"))
-        .isEqualTo("local-1: 500\nlocal-2: 500");
+    assertThat(ask(1, "get --all-nodes TCP::IdleTime")).isEqualTo("local-1: 50s\nlocal-2: 50s");
     assertThat(ask(1, "history")).contains("root at local-2".replace("root", user()));
   }
 

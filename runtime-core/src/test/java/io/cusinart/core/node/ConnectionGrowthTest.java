@@ -13,12 +13,14 @@ import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which limit of connections a node has when it knows 100 members. */
 @Tag("slow")
@@ -62,6 +64,25 @@ final class ConnectionGrowthTest {
 
     var _ = console.answer("reset TCP::MaxConnections", "ada");
     assertThat(limitOf(node)).isEqualTo(1_600);
+  }
+
+  @Test
+  void resetOfAValueFromBeforeTheStartLetsTheLimitGrow(@TempDir Path data) {
+    NodeSettings settings = NodeSettings.defaults().withData(data.toString());
+    RejoinState first = open(settings, DEFAULTS);
+    ask(first, "set TCP::MaxConnections 500");
+    opened.removeLast().close();
+    RejoinState second = open(settings, DEFAULTS);
+    assertThat(limitOf(second)).isEqualTo(500);
+
+    ask(second, "reset TCP::MaxConnections");
+
+    assertThat(limitOf(second)).isEqualTo(1_600);
+  }
+
+  private static void ask(RejoinState node, String line) {
+    var client = new NodeClient(node.streams());
+    var _ = node.live().commandHandler(node.nodes(), () -> 0, client).answer(line, "ada");
   }
 
   @Test
