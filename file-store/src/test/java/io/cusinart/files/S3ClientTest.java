@@ -438,6 +438,17 @@ final class S3ClientTest {
     s3.deleteObject(each -> each.bucket(B).key("C notes"));
     assertError(404, "NoSuchKey", () -> copy("C+notes"));
     assertThatThrownBy(() -> copy("C+notes")).hasMessageContaining("send a plus as %2B");
+    assertThat(get("copied", _ -> {})).isEqualTo("space");
+
+    // An unencoded plus still works where it cannot replace another object.
+    s3.deleteObject(each -> each.bucket(B).key("copied"));
+    assertThat(copy("C+notes")).isEqualTo("plus");
+    s3.copyObject(each ->
+        each.copySource(B + "/C+notes")
+            .destinationBucket(B)
+            .destinationKey("C+notes")
+            .metadataDirective("REPLACE"));
+    assertThat(get("C+notes", _ -> {})).isEqualTo("plus");
   }
 
   @Test

@@ -34,7 +34,8 @@ public final class RefusedException extends RuntimeException {
     this.reason = reason;
   }
 
-  static RefusedException noSuchKey(String key) {
+  /** Returns the refusal for an object that does not exist. */
+  public static RefusedException noSuchKey(String key) {
     return new RefusedException(
         Reason.NO_SUCH_KEY, "the object [%s] does not exist".formatted(key));
   }

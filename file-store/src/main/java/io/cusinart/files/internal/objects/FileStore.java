@@ -204,7 +204,7 @@ public final class FileStore implements AutoCloseable {
   }
 
   /** Finds an object like {@link #lookup}, but returns empty if the bucket does not have it. */
-  Optional<LocatedObject> find(String bucket, String key, long from, long to) {
+  public Optional<LocatedObject> find(String bucket, String key, long from, long to) {
     try {
       return Optional.of(lookup(bucket, key, from, to));
     } catch (RefusedException refused) {

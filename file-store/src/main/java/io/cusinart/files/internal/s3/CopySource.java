@@ -6,6 +6,7 @@ import io.cusinart.files.internal.directory.RefusedException.Reason;
 import io.cusinart.files.internal.objects.ContentReader;
 import io.cusinart.files.internal.objects.ContentWriter;
 import io.cusinart.files.internal.objects.FileStore;
+import java.util.Optional;
 
 /** The object that a request copies, from its header {@code x-amz-copy-source}. Immutable. */
 record CopySource(String bucket, LocatedObject object) {
@@ -21,25 +22,42 @@ record CopySource(String bucket, LocatedObject object) {
       S3Router.checkVersion(S3Request.parseQuery(pathAndQuery[1]).getOrDefault("versionId", ""));
     }
     // As in S3, a plus is a space here, although it is a plus in the path of a request.
-    String path = UriCoding.decode(pathAndQuery[0].replace('+', ' '));
-    String[] names = path.replaceFirst("^/", "").split("/", 2);
-    if (names.length < 2) {
-      throw S3Exception.invalid(HEADER + " must be BUCKET/KEY");
-    }
-    LocatedObject object;
-    try {
-      object = store.lookup(names[0], names[1], range.from(), range.to());
-    } catch (RefusedException refused) {
-      // The key with the plus is not tried: a repeated move would then copy another object.
-      if (refused.reason() == Reason.NO_SUCH_KEY && pathAndQuery[0].contains("+")) {
-        throw new RefusedException(Reason.NO_SUCH_KEY, refused.text() + PLUS_HINT);
-      }
-      throw refused;
-    }
+    String[] names = splitNames(pathAndQuery[0].replace('+', ' '));
+    LocatedObject object =
+        store
+            .find(names[0], names[1], range.from(), range.to())
+            .or(() -> findWithPlus(store, request, splitNames(pathAndQuery[0]), range))
+            .orElseThrow(() -> notFound(names[1], pathAndQuery[0]));
     if (!Preconditions.checkRead(request, HEADER + "-", object.entry())) {
       throw S3Exception.preconditionFailed();
     }
     return new CopySource(names[0], object);
+  }
+
+  private static String[] splitNames(String encoded) {
+    String[] names = UriCoding.decode(encoded).replaceFirst("^/", "").split("/", 2);
+    if (names.length < 2) {
+      throw S3Exception.invalid(HEADER + " must be BUCKET/KEY");
+    }
+    return names;
+  }
+
+  /**
+   * Finds the source of a client that does not encode a plus, unless it would replace another
+   * object: that may be the result of a move from the key with the space, which is now repeated.
+   */
+  private static Optional<LocatedObject> findWithPlus(
+      FileStore store, S3Request request, String[] names, ByteRange range) {
+    boolean ontoItself = names[0].equals(request.bucket()) && names[1].equals(request.key());
+    return store
+        .find(names[0], names[1], range.from(), range.to())
+        .filter(_ -> ontoItself || store.find(request.bucket(), request.key(), 0, 0).isEmpty());
+  }
+
+  private static RefusedException notFound(String key, String encoded) {
+    String text = RefusedException.noSuchKey(key).text();
+    return new RefusedException(
+        Reason.NO_SUCH_KEY, encoded.contains("+") ? text + PLUS_HINT : text);
   }
 
   /** Writes a range to new chunks. */
