@@ -10,7 +10,6 @@ import io.cusinart.files.internal.chunks.StorageNodes;
 import io.cusinart.files.internal.directory.ChunkId;
 import io.cusinart.files.internal.directory.ChunkLocation;
 import io.cusinart.files.internal.directory.DirectoryCommand.Content;
-import io.cusinart.files.internal.directory.DirectoryCommand.Release;
 import io.cusinart.files.internal.directory.ETags;
 import io.cusinart.files.internal.directory.ObjectEntry;
 import io.cusinart.files.internal.directory.RefusedException;
@@ -234,10 +233,13 @@ public final class ContentWriter extends OutputStream {
   public void close() {
     ended = true;
     lease.close();
-    List<ChunkId> allocated = lease.chunks();
-    if (!settled && !allocated.isEmpty()) {
+    if (!settled) {
       settled = true;
-      store.directory().send(allocated.getFirst().shard(), new Release(allocated));
+      lease.release();
     }
+  }
+
+  Leases.Lease lease() {
+    return lease;
   }
 }

@@ -4,6 +4,7 @@ import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.files.internal.directory.ChunkId;
 import io.cusinart.files.internal.directory.DirectoryClient;
+import io.cusinart.files.internal.directory.DirectoryCommand.Release;
 import io.cusinart.files.internal.directory.DirectoryCommand.Renew;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,16 @@ final class Leases implements AutoCloseable {
       return List.copyOf(chunks);
     }
 
+    /** Ends the lease of a writer at once. The directory keeps the chunks that were committed. */
+    void release() {
+      close();
+      List<ChunkId> allocated = chunks();
+      if (!allocated.isEmpty()) {
+        directory.send(allocated.getFirst().shard(), new Release(allocated));
+      }
+    }
+
+    /** Ends the renewals. */
     @Override
     public void close() {
       open.remove(this);
