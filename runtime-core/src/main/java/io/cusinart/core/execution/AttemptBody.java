@@ -268,10 +268,6 @@ final class AttemptBody {
     return views.onClose(action);
   }
 
-  Registration keepViews() {
-    return views.keepViews();
-  }
-
   Reply refused(Outcome.Reason reason, String detail) {
     String text = "node %s: %s".formatted(context.node(), ThrowableFormatter.shorten(detail));
     return new Reply.Refused(task.key(), reason, text, RETRY_AFTER);
@@ -421,6 +417,7 @@ final class AttemptBody {
   }
 
   private Reply completed(@Nullable Object result) {
+    views.onTaskEnd(!attempt.cancelled());
     if (result instanceof UnstorableResult(String message)) {
       return new Reply.Unusable(task.key(), ThrowableFormatter.shorten(message));
     }

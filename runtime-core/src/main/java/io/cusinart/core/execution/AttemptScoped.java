@@ -13,4 +13,12 @@ public interface AttemptScoped {
    * the service, and is closed when the attempt ends.
    */
   Registration openScope();
+
+  /**
+   * Tells the object of an attempt that the body of a task has ended, on its thread and before its
+   * result is sent. An attempt may run several tasks in turn. May block.
+   *
+   * @param completed whether the body has returned, and was not cancelled
+   */
+  default void onTaskEnd(boolean completed) {}
 }

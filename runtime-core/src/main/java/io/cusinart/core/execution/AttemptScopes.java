@@ -67,6 +67,17 @@ final class AttemptScopes {
     return view;
   }
 
+  /** Tells the views of the end of a task, unless they outlast the attempt. */
+  void onTaskEnd(boolean completed) {
+    if (!opened.isEmpty() && !viewsKept) {
+      for (Registration each : opened.values()) {
+        if (each instanceof AttemptScoped view) {
+          view.onTaskEnd(completed);
+        }
+      }
+    }
+  }
+
   void close() {
     Set<Runnable> actions = takeEndActions();
     if (!actions.isEmpty()) {

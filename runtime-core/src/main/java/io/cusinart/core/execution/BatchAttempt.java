@@ -172,7 +172,9 @@ final class BatchAttempt {
     @Nullable Object result;
     try {
       result = execute(input, position);
+      attempt.body().views.onTaskEnd(!attempt.cancelled());
     } catch (Throwable thrown) { // everything that user code throws fails this element only
+      attempt.body().views.onTaskEnd(false);
       if (attempt.isGivenUpBy(thrown)) {
         sendAll();
         return false;

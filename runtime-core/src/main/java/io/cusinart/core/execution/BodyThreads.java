@@ -47,7 +47,7 @@ public final class BodyThreads {
    * stay open until the result is closed.
    */
   public static Registration keepServices() {
-    return BODY.get() instanceof TaskAttempt attempt ? attempt.body().keepViews() : () -> {};
+    return BODY.get() instanceof TaskAttempt attempt ? attempt.body().views.keepViews() : () -> {};
   }
 
   /** Describes an exception as if the body that the calling thread runs had thrown it. */
