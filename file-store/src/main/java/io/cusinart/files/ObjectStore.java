@@ -1,10 +1,12 @@
 package io.cusinart.files;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.files.internal.objects.ContentStream;
 import io.cusinart.files.internal.text.CsvDialect;
 import io.cusinart.files.internal.text.ObjectRanges;
 import io.cusinart.files.internal.text.SplitSelection;
 import io.cusinart.files.internal.text.SplitText;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
@@ -47,14 +49,46 @@ public interface ObjectStore {
   /** Opens the bytes of a split, as they are stored. */
   InputStream open(Split split);
 
-  /** Begins to write an object, which is created or replaced by {@link ObjectWriter#commit}. */
+  /**
+   * Begins to write an object, which is created or replaced by {@link ObjectWriter#commit}. Prefer
+   * {@link #write(String, String, ObjectContent)} if one function can write all bytes.
+   */
   ObjectWriter create(String bucket, String key);
 
   /** Creates or replaces an object. */
   ObjectInfo put(String bucket, String key, byte[] content);
 
+  /**
+   * Creates or replaces an object with the bytes that a function writes, atomically and when the
+   * function returns. The object stays as it was if the function throws, or if a write to the
+   * stream has failed; such a failure is thrown even if the function or a wrapper has caught it.
+   *
+   * @throws IOException if the function throws it
+   */
+  default ObjectInfo write(String bucket, String key, ObjectContent content) throws IOException {
+    ObjectWriter writer = create(bucket, key);
+    return ContentStream.writeAndCommit(content, writer, writer::commit);
+  }
+
   /** Deletes an object, if it exists. */
   void delete(String bucket, String key);
+
+  /**
+   * Returns the writes that change an object only if it has a version. Does not block. An object
+   * never gets one of its earlier versions again, even if it is deleted in between.
+   *
+   * @param version an {@link ObjectInfo#version}, or 0 if the object must not exist
+   * @throws UnsupportedOperationException if an implementation other than the cluster's lacks them
+   */
+  default ConditionalWrite ifVersion(String bucket, String key, long version) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " has no conditional writes; implement ObjectStore.ifVersion");
+  }
+
+  /** Returns the writes that are applied only if the object does not exist. Does not block. */
+  default ConditionalWrite ifAbsent(String bucket, String key) {
+    return ifVersion(bucket, key, 0);
+  }
 
   /**
    * Fills the rest of a buffer from a position of an object.

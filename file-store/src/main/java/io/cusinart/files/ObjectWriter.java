@@ -3,18 +3,36 @@ package io.cusinart.files;
 import java.io.OutputStream;
 
 /**
- * The content of a new object. Only {@link #commit} publishes it, and closing without that discards
- * it, so a task that fails or runs twice leaves no partial object. Not thread-safe.
+ * The content of a new object. Only {@link #commit} publishes it, so a task that fails or runs
+ * twice leaves no partial object. Not thread-safe.
+ *
+ * <p>Close all wrappers first, and then commit. Never commit in a {@code finally} block, because
+ * the writer cannot tell whether an exception has closed it. {@link ObjectStore#write(String,
+ * String, ObjectContent)} takes care of both.
+ *
+ * <p>If a task completes with bytes that it has neither committed nor discarded, its program logs
+ * one warning.
  */
 public abstract class ObjectWriter extends OutputStream {
 
   /** Creates a writer; for implementations of {@link ObjectStore}. */
   protected ObjectWriter() {}
 
-  /** Makes the written bytes the content of the object, atomically and durably. Blocks. */
+  /**
+   * Makes the written bytes the content of the object, atomically and durably. Fails if a write has
+   * failed. Blocks.
+   */
   public abstract ObjectInfo commit();
 
-  /** Discards the bytes unless they were committed. */
+  /**
+   * Ends the writing, and publishes nothing. The cluster's store keeps the bytes for a {@link
+   * #commit} until the task's attempt ends or their lease ({@code files.lease}) runs out.
+   */
   @Override
   public abstract void close();
+
+  /** Closes the writer, and drops the bytes at once unless they were committed. */
+  public void discard() {
+    close();
+  }
 }

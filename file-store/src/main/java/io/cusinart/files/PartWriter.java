@@ -44,10 +44,7 @@ record PartWriter<T>(String bucket, String prefix, PartFormat<T> format)
     ObjectStore store = task.service(ObjectStore.class);
     String key = new PartNames(prefix).keyOf(index);
     store.createBucket(bucket);
-    try (ObjectWriter object = store.create(bucket, key)) {
-      encode(index, elements, object, task);
-      object.commit();
-    }
+    var _ = store.write(bucket, key, object -> encode(index, elements, object, task));
     return Stream.of(key);
   }
 

@@ -1,8 +1,8 @@
 package io.cusinart.files.internal.copy;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.files.ObjectContent;
 import io.cusinart.files.ObjectInfo;
-import io.cusinart.files.ObjectWriter;
 import io.cusinart.files.internal.objects.ClusterObjectStore;
 import io.cusinart.files.internal.objects.ResumableUpload;
 import java.io.IOException;
@@ -44,11 +44,12 @@ record FileUpload(
       copyParts(parts, before, attempt);
       return;
     }
-    try (ObjectWriter writer = store.create(target.bucket(), target.path())) {
-      parts.copy(0, writer, attempt::addCopied);
-      requireUnmodified(before);
-      var _ = writer.commit();
-    }
+    ObjectContent content =
+        out -> {
+          parts.copy(0, out, attempt::addCopied);
+          requireUnmodified(before);
+        };
+    var _ = store.write(target.bucket(), target.path(), content);
   }
 
   private void copyParts(FileParts parts, BasicFileAttributes before, CopyProgress.Attempt attempt)

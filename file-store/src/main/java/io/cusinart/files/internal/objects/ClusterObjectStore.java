@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.AttemptScoped;
 import io.cusinart.core.services.Registration;
+import io.cusinart.files.ConditionalWrite;
 import io.cusinart.files.ObjectInfo;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.ObjectWriter;
 import io.cusinart.files.Split;
 import io.cusinart.files.SplitOptions;
-import io.cusinart.files.internal.directory.DirectoryCommand.Content;
 import io.cusinart.files.internal.directory.DirectoryCommand.Delete;
 import io.cusinart.files.internal.directory.DirectoryCommand.DeleteBucket;
 import io.cusinart.files.internal.directory.DirectoryQuery.CheckSameContent;
@@ -35,7 +35,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -47,6 +46,7 @@ public final class ClusterObjectStore
 
   private final FileStore store;
   private final Set<Registration> streams = ConcurrentHashMap.newKeySet();
+  private final UncommittedWrites uncommitted = new UncommittedWrites();
 
   /** Creates the API of a store, which it does not close. */
   public ClusterObjectStore(FileStore store) {
@@ -72,10 +72,16 @@ public final class ClusterObjectStore
     return new ClusterObjectStore(store);
   }
 
-  /** Closes the streams that were opened through this object. */
+  @Override
+  public void onTaskEnd(boolean completed) {
+    uncommitted.takeWarning().filter(_ -> completed).ifPresent(store.warnings()::sendAtEndOfTask);
+  }
+
+  /** Closes the streams that were opened through this object, and drops uncommitted bytes. */
   @Override
   public void close() {
     streams.forEach(Registration::close);
+    uncommitted.close();
   }
 
   static <T> T call(Supplier<T> operation) {
@@ -94,7 +100,7 @@ public final class ClusterObjectStore
     }
   }
 
-  private static ObjectInfo infoOf(ObjectEntry entry) {
+  static ObjectInfo infoOf(ObjectEntry entry) {
     var modified = Instant.ofEpochMilli(entry.modifiedMillis());
     return new ObjectInfo(entry.key(), entry.size(), entry.etag(), modified, entry.version());
   }
@@ -177,19 +183,32 @@ public final class ClusterObjectStore
     return stream;
   }
 
+  ClusterObjectWriter beginWrite(String bucket, String key) {
+    return call(() -> new ClusterObjectWriter(store, bucket, key, streams, uncommitted));
+  }
+
+  /** Returns a writer that has all bytes, and that the caller must commit. */
+  ClusterObjectWriter beginWrite(String bucket, String key, byte[] content) {
+    int length = content.length; // A null must fail before the writer is open.
+    ClusterObjectWriter writer = beginWrite(bucket, key);
+    writer.write(content, 0, length);
+    return writer;
+  }
+
   @Override
   public ObjectWriter create(String bucket, String key) {
-    run(() -> ObjectNames.checkKey(key));
-    return track(new Output(call(() -> store.write(bucket)), bucket, key));
+    return beginWrite(bucket, key).handOver();
   }
 
   @Override
   public ObjectInfo put(String bucket, String key, byte[] content) {
+    return beginWrite(bucket, key, content).commit();
+  }
+
+  @Override
+  public ConditionalWrite ifVersion(String bucket, String key, long version) {
     run(() -> ObjectNames.checkKey(key));
-    try (var output = new Output(call(() -> store.write(bucket)), bucket, key)) {
-      output.write(content, 0, content.length);
-      return output.commit();
-    }
+    return new ClusterConditionalWrite(this, bucket, key, version);
   }
 
   @Override
@@ -264,46 +283,6 @@ public final class ClusterObjectStore
     public void close() {
       streams.remove(this);
       reader.close();
-    }
-  }
-
-  private final class Output extends ObjectWriter implements Registration {
-
-    private final ContentWriter writer;
-    private final String bucket;
-    private final String key;
-
-    Output(ContentWriter writer, String bucket, String key) {
-      this.writer = writer;
-      this.bucket = bucket;
-      this.key = key;
-    }
-
-    @Override
-    public void write(int value) {
-      run(() -> writer.write(value));
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) {
-      run(() -> writer.write(bytes, offset, length));
-    }
-
-    @Override
-    public ObjectInfo commit() {
-      try {
-        Function<Content, ObjectEntry> command =
-            content -> store.commit(bucket, key, content, List.of(), WriteCondition.NONE);
-        return infoOf(call(() -> writer.commit(command)));
-      } finally {
-        close();
-      }
-    }
-
-    @Override
-    public void close() {
-      streams.remove(this);
-      writer.close();
     }
   }
 }

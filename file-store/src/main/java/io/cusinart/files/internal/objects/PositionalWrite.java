@@ -86,6 +86,13 @@ final class PositionalWrite {
     }
   }
 
+  /** Makes one attempt, which is refused unless the object has this version, or is absent for 0. */
+  ObjectEntry run(long expectedVersion) {
+    try (ContentWriter writer = store.write(bucket)) {
+      return store.turns().run(bucket, key, () -> attemptOnce(expectedVersion, writer));
+    }
+  }
+
   private ObjectEntry repeatAttempts(ContentWriter writer) {
     Duration limit = patienceOf(store.timeout());
     long started = System.nanoTime();
@@ -94,7 +101,7 @@ final class PositionalWrite {
       LockSupport.parkNanos(
           ThreadLocalRandom.current().nextLong(Math.min(passed, MAX_PAUSE_NANOS) + 1));
       try {
-        return attempt(store.find(bucket, key, 0, Long.MAX_VALUE).orElseGet(this::absent), writer);
+        return attempt(findLatest(), writer);
       } catch (RefusedException refused) {
         if (refused.reason() != Reason.CONDITION_FAILED) {
           throw refused;
@@ -105,6 +112,19 @@ final class PositionalWrite {
         "others have changed [%s] during each attempt for %s s, and nothing was written; try again"
             .formatted(key, limit.toSeconds()),
         Duration.ofSeconds(1));
+  }
+
+  private ObjectEntry attemptOnce(long expectedVersion, ContentWriter writer) {
+    LocatedObject old = findLatest();
+    if (old.entry().version() != expectedVersion) {
+      throw new RefusedException(
+          Reason.CONDITION_FAILED, "the object [%s] has another version".formatted(key));
+    }
+    return attempt(old, writer);
+  }
+
+  private LocatedObject findLatest() {
+    return store.find(bucket, key, 0, Long.MAX_VALUE).orElseGet(this::absent);
   }
 
   private LocatedObject absent() {

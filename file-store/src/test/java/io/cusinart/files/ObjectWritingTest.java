@@ -1,0 +1,378 @@
+package io.cusinart.files;
+
+import static io.cusinart.files.FilesCluster.assertContent;
+import static io.cusinart.files.FilesCluster.await;
+import static io.cusinart.files.FilesCluster.randomBytes;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskContext;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.LogRecorder;
+import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.files.internal.text.InputWarning;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The ways to write an object: with a function, with a writer, and with an expected version. */
+@Tag("cluster")
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("client")
+final class ObjectWritingTest {
+
+  private static final String B = "reports";
+  private static final byte[] EARLIER = "earlier".getBytes(UTF_8);
+  private static final byte[] LARGE = randomBytes(600_000);
+
+  @RegisterExtension final LogRecorder warnings = new LogRecorder(InputWarning.class.getName());
+
+  private final Path directory;
+  private final FilesCluster cluster;
+  private final Cusinart client;
+  private final ObjectStore store;
+
+  ObjectWritingTest() throws IOException {
+    directory = TemporaryDirectory.create();
+    cluster = new FilesCluster(directory, "lease = 5s").start("a", "b");
+    client = cluster.startClient();
+    store = ObjectStores.open(client);
+    store.createBucket(B);
+  }
+
+  @AfterAll
+  void stop() {
+    client.close();
+    cluster.close();
+    TemporaryDirectory.delete(directory);
+  }
+
+  @Test
+  void theExampleOfTheGuideWritesGzip() throws IOException {
+    List<String> rows = IntStream.range(0, 3_000).mapToObj(n -> "row " + n).toList();
+    // tag::gzip
+    store.write(
+        "reports",
+        "may.csv.gz",
+        out -> {
+          try (var text = new OutputStreamWriter(new GZIPOutputStream(out), UTF_8)) {
+            for (String row : rows) {
+              text.write(row + "\n");
+            }
+          }
+        });
+    // end::gzip
+
+    assertThat(store.lines(store.splits(B, "may.csv.gz").getFirst())).isEqualTo(rows);
+  }
+
+  @Test
+  void wrappersMayCloseTheStreamOfAFunction() throws IOException {
+    byte[] text = "row\n".repeat(5_000).getBytes(UTF_8);
+    List<ObjectContent> forms =
+        List.of(
+            out -> out.write(text),
+            out -> writeAndClose(new BufferedOutputStream(out, 1 << 20), text),
+            out -> writeAndClose(new PrintStream(out, false, UTF_8), text),
+            out -> writeAndClose(Channels.newOutputStream(Channels.newChannel(out)), text),
+            out -> {
+              try (var printer = new PrintWriter(out, false, UTF_8)) {
+                printer.print(new String(text, UTF_8));
+              }
+            });
+    for (ObjectContent each : forms) {
+      store.delete(B, "wrapped");
+      assertThat(store.write(B, "wrapped", each).size()).isEqualTo(text.length);
+      assertContent(store, B, "wrapped", text);
+    }
+
+    store.write(
+        B,
+        "wrapped",
+        out -> {
+          try (var zip = new ZipOutputStream(out)) {
+            zip.putNextEntry(new ZipEntry("a"));
+            zip.write(LARGE);
+          }
+        });
+    try (var zip = new ZipInputStream(store.open(B, "wrapped"))) {
+      assertThat(zip.getNextEntry().getName()).isEqualTo("a");
+      assertThat(zip.readAllBytes()).isEqualTo(LARGE);
+    }
+  }
+
+  private static void writeAndClose(OutputStream wrapper, byte[] bytes) throws IOException {
+    try (wrapper) {
+      wrapper.write(bytes);
+    }
+  }
+
+  @Test
+  void aFunctionThatThrowsLeavesTheObjectAsItWas() throws IOException {
+    store.put(B, "thrown", EARLIER);
+    var thrown = new IOException("the source has failed");
+    ObjectContent failing =
+        out -> {
+          writeAndClose(new GZIPOutputStream(out), LARGE);
+          throw thrown;
+        };
+
+    assertThatThrownBy(() -> store.write(B, "thrown", failing)).isSameAs(thrown);
+    assertContent(store, B, "thrown", EARLIER);
+  }
+
+  @Test
+  void aFailureOfTheStoreIsThrownAlthoughTheFunctionHasCaughtIt() {
+    var caught = new ArrayList<Throwable>();
+    ObjectContent careless =
+        out -> {
+          // Spare chunk ids of another bucket may delay the refusal.
+          while (caught.isEmpty()) {
+            try {
+              out.write(LARGE);
+            } catch (RuntimeFailure refused) {
+              caught.add(refused);
+            }
+          }
+          store.createBucket("late");
+        };
+
+    assertThat(catchThrowable(() -> store.write("late", "cut", careless)))
+        .isSameAs(caught.getFirst());
+    assertThat(store.stat("late", "cut")).isEmpty();
+  }
+
+  /** A writer of another implementation, which discards on close and cannot store a zero. */
+  private static final class ForeignWriter extends ObjectWriter {
+
+    private final ObjectWriter target;
+
+    ForeignWriter(ObjectWriter target) {
+      this.target = target;
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+      if (value == 0) {
+        throw new IOException("a zero");
+      }
+      target.write(value);
+    }
+
+    @Override
+    public ObjectInfo commit() {
+      return target.commit();
+    }
+
+    @Override
+    public void close() {
+      target.discard();
+    }
+  }
+
+  @Test
+  void aStoreThatImplementsOnlyCreateTakesFunctionsToo() throws IOException {
+    InvocationHandler handler =
+        (proxy, method, arguments) ->
+            method.isDefault()
+                ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                : new ForeignWriter(store.create(B, "foreign"));
+    var foreign =
+        (ObjectStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, handler);
+    ObjectContent swallowing =
+        out -> writeAndClose(new PrintStream(out, false, UTF_8), new byte[] {1, 0, 1});
+
+    foreign.write(B, "foreign", out -> writeAndClose(new BufferedOutputStream(out), EARLIER));
+    assertThatThrownBy(() -> foreign.write(B, "foreign", swallowing)).hasMessage("a zero");
+    assertContent(store, B, "foreign", EARLIER);
+    assertThatThrownBy(() -> foreign.ifAbsent(B, "foreign"))
+        .isInstanceOf(UnsupportedOperationException.class);
+  }
+
+  @Test
+  void aWriterCommitsAfterItsWrapperHasClosedIt() throws IOException {
+    ObjectWriter writer = store.create(B, "closed.gz");
+    writeAndClose(new GZIPOutputStream(writer), LARGE);
+    assertThat(store.stat(B, "closed.gz")).isEmpty();
+    writer.commit();
+
+    try (var gzip = new GZIPInputStream(store.open(B, "closed.gz"))) {
+      assertThat(gzip.readAllBytes()).isEqualTo(LARGE);
+    }
+    assertThatThrownBy(writer::commit).isInstanceOf(RuntimeFailure.Invalid.class);
+    assertThatThrownBy(() -> writer.write(1)).hasMessageContaining("close every wrapper");
+  }
+
+  @Test
+  void aWriterThatWasDiscardedOrHasRefusedBytesDoesNotCommit() throws IOException {
+    ObjectWriter discarded = store.create(B, "refused");
+    discarded.write(1);
+    discarded.discard();
+    discarded.close();
+    ObjectWriter cut = store.create(B, "refused");
+    writeAndClose(cut, EARLIER);
+
+    assertThatThrownBy(() -> cut.write(1)).isInstanceOf(RuntimeFailure.Invalid.class);
+    assertThatThrownBy(cut::commit).isInstanceOf(RuntimeFailure.Invalid.class);
+    assertThatThrownBy(discarded::commit).isInstanceOf(RuntimeFailure.Invalid.class);
+    assertThat(store.stat(B, "refused")).isEmpty();
+  }
+
+  @Test
+  void theChunksOfAClosedWriterExpire() throws IOException {
+    List<Path> before = cluster.chunks("a");
+    ObjectWriter writer = store.create(B, "abandoned");
+    writer.write(LARGE);
+    var added = new ArrayList<Path>();
+    await(() -> {
+      cluster.chunks("a").stream().filter(each -> !before.contains(each)).forEach(added::add);
+      assertThat(added).isNotEmpty();
+    });
+    writer.close();
+
+    await(() -> assertThat(added).allMatch(Files::notExists));
+    assertThatThrownBy(writer::commit).isInstanceOf(RuntimeFailure.Unavailable.class);
+    assertThat(store.stat(B, "abandoned")).isEmpty();
+  }
+
+  private static String writeAs(String form, TaskContext task) throws IOException {
+    var files = task.service(ObjectStore.class);
+    try (ObjectWriter writer = files.create(B, form)) {
+      writer.write(form.equals("empty") ? new byte[0] : EARLIER);
+      switch (form) {
+        case "committed" -> writer.commit();
+        case "discarded" -> writer.discard();
+        case "replaced" -> files.put(B, form, EARLIER);
+        case "failed" -> throw new IOException("the task fails");
+        case "interrupted" -> Thread.currentThread().interrupt();
+        default -> {}
+      }
+    }
+    return form;
+  }
+
+  @Test
+  void aProgramIsWarnedOnceOfBytesThatACompletedTaskHasNotCommitted() {
+    DistributedComputation<String, String> write = ObjectWritingTest::writeAs;
+    List<String> correct = List.of("failed", "committed", "discarded", "replaced", "empty");
+    List<String> many = IntStream.range(0, 100).mapToObj(n -> correct.get(n % 5)).toList();
+    try (var outcomes = client.engine().stream(write, many)) {
+      assertThat(outcomes.filter(each -> each.isCompleted()).count()).isEqualTo(80);
+    }
+    assertThatThrownBy(client.engine().submit(write, "failed")::join)
+        .hasMessageContaining("the task fails");
+    assertThat(warnings.lines()).isEmpty();
+
+    assertThat(client.engine().submit(write, "interrupted").join()).isEqualTo("interrupted");
+    assertThat(warnings.lines())
+        .singleElement()
+        .asString()
+        .contains("7 bytes for [reports/interrupted]");
+    List<String> forgotten = IntStream.range(0, 20).mapToObj(n -> "forgotten/" + n).toList();
+    assertThat(client.engine().mapAll(write, forgotten)).isEqualTo(forgotten);
+    assertThat(warnings.lines()).hasSize(1);
+    assertThat(cluster.node("a").engine().mapAll(write, forgotten)).isEqualTo(forgotten);
+    assertThat(warnings.lines()).hasSize(2);
+    assertThat(store.list(B, "forgotten/")).isEmpty();
+  }
+
+  @Test
+  void aConditionalWriteIsAppliedOnlyToItsVersion() throws IOException {
+    ConditionalWrite absent = store.ifAbsent(B, "guarded");
+    long first = absent.put(EARLIER).orElseThrow().version();
+    ConditionalWrite stale = store.ifVersion(B, "guarded", first);
+    long second = stale.write(out -> out.write(LARGE)).orElseThrow().version();
+    var range = ByteBuffer.wrap(new byte[] {1, 2});
+
+    for (ConditionalWrite each : List.of(absent, stale)) {
+      assertThat(each.put(EARLIER)).isEmpty();
+      assertThat(each.write(out -> out.write(1))).isEmpty();
+      assertThat(each.write(0, range)).isEmpty();
+      assertThat(each.delete()).isFalse();
+    }
+    assertThat(range.position()).isZero();
+    assertContent(store, B, "guarded", LARGE);
+
+    ObjectInfo third = store.ifVersion(B, "guarded", second).write(600_000, range).orElseThrow();
+    assertThat(third.size()).isEqualTo(600_002);
+    assertThat(range.hasRemaining()).isFalse();
+    ConditionalWrite latest = store.ifVersion(B, "guarded", third.version());
+    assertThat(latest.delete()).isTrue();
+    assertThat(latest.delete()).isFalse();
+    assertThat(latest.write(0, range.clear())).isEmpty();
+    assertThat(absent.write(1, range)).isPresent();
+    assertContent(store, B, "guarded", new byte[] {0, 1, 2});
+  }
+
+  @Test
+  void aWrongArgumentIsNotAConflict() {
+    assertThatThrownBy(() -> store.ifVersion(B, "k", -1)).hasMessageContaining("but is -1");
+    assertThatThrownBy(() -> store.ifAbsent(B, "\uD800")).hasMessageContaining("valid Unicode");
+    assertThatThrownBy(() -> store.ifAbsent("absent", "k").put(new byte[0]))
+        .isInstanceOf(RuntimeFailure.Invalid.class)
+        .hasMessageContaining("create it first");
+  }
+
+  // tag::append
+  static void addLine(ObjectStore store, String line) throws IOException {
+    while (true) {
+      ObjectInfo seen = store.stat("reports", "done.txt").orElseThrow();
+      try (InputStream in = store.open("reports", "done.txt")) {
+        if (new String(in.readAllBytes(), UTF_8).lines().anyMatch(line::equals)) {
+          return; // An earlier attempt of this task has added it.
+        }
+      }
+      ConditionalWrite unchanged = store.ifVersion("reports", "done.txt", seen.version());
+      if (unchanged.write(seen.size(), UTF_8.encode(line + "\n")).isPresent()) {
+        return;
+      }
+    }
+  }
+
+  // end::append
+
+  @Test
+  void tasksThatAppendWithAnExpectedVersionLoseNoLine() {
+    store.put(B, "done.txt", new byte[0]);
+    List<String> lines = IntStream.range(0, 30).mapToObj(n -> "line " + n % 20).toList();
+    DistributedComputation<String, String> append =
+        (line, task) -> {
+          addLine(task.service(ObjectStore.class), line);
+          return line;
+        };
+
+    assertThat(client.engine().mapAll(append, lines)).isEqualTo(lines);
+    assertThat(store.splits(B, "done.txt").stream().flatMap(store::lines))
+        .containsExactlyInAnyOrderElementsOf(lines.subList(0, 20));
+  }
+}
