@@ -30,6 +30,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -52,6 +54,7 @@ final class ObjectWritingTest {
   private static final String B = "reports";
   private static final byte[] EARLIER = "earlier".getBytes(UTF_8);
   private static final byte[] LARGE = randomBytes(600_000);
+  private static final Queue<ObjectWriter> ESCAPED = new ConcurrentLinkedQueue<>();
 
   @RegisterExtension final LogRecorder warnings = new LogRecorder(InputWarning.class.getName());
 
@@ -265,6 +268,25 @@ final class ObjectWritingTest {
     assertThat(store.stat(B, "abandoned")).isEmpty();
   }
 
+  @Test
+  void theWritersOfAnEndedAttemptDoNotCommit() {
+    DistributedComputation<String, String> leave =
+        (key, task) -> {
+          var files = task.service(ObjectStore.class);
+          ObjectWriter closed = files.create(B, key);
+          closed.close();
+          ESCAPED.addAll(List.of(closed, files.create(B, key)));
+          return key;
+        };
+    client.engine().submit(leave, "escaped").join();
+
+    assertThat(ESCAPED)
+        .hasSize(2)
+        .allSatisfy(
+            each -> assertThatThrownBy(each::commit).isInstanceOf(RuntimeFailure.Invalid.class));
+    assertThat(store.stat(B, "escaped")).isEmpty();
+  }
+
   private static String writeAs(String form, TaskContext task) throws IOException {
     var files = task.service(ObjectStore.class);
     try (ObjectWriter writer = files.create(B, form)) {
@@ -284,10 +306,13 @@ final class ObjectWritingTest {
   @Test
   void aProgramIsWarnedOnceOfBytesThatACompletedTaskHasNotCommitted() {
     DistributedComputation<String, String> write = ObjectWritingTest::writeAs;
-    List<String> correct = List.of("failed", "committed", "discarded", "replaced", "empty");
-    List<String> many = IntStream.range(0, 100).mapToObj(n -> correct.get(n % 5)).toList();
+    List<String> correct = List.of("committed", "discarded", "replaced", "empty");
+    assertThat(client.engine().mapAll(write, correct)).isEqualTo(correct);
+    // So many short tasks run in batches, in which a completed one follows a failed one.
+    List<String> many =
+        IntStream.range(0, 20_000).mapToObj(n -> n % 200 == 0 ? "failed" : "discarded").toList();
     try (var outcomes = client.engine().stream(write, many)) {
-      assertThat(outcomes.filter(each -> each.isCompleted()).count()).isEqualTo(80);
+      assertThat(outcomes.filter(each -> !each.isCompleted()).count()).isEqualTo(100);
     }
     assertThatThrownBy(client.engine().submit(write, "failed")::join)
         .hasMessageContaining("the task fails");
