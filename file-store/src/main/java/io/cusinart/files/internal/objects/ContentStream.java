@@ -46,7 +46,9 @@ public final class ContentStream extends OutputStream {
     try {
       writer.write(bytes, offset, length);
     } catch (IOException | RuntimeException failed) {
-      firstFailure = firstFailure == null ? failed : firstFailure;
+      if (firstFailure == null) {
+        firstFailure = failed;
+      }
       throw failed;
     }
   }
