@@ -111,8 +111,8 @@ public interface ObjectStore {
 
   /**
    * Writes the rest of a buffer at a position of an object, atomically. The object is created if
-   * necessary, and a gap before the position is filled with zeros. The chunks that are touched are
-   * rewritten, so a single byte may cost 16 MiB.
+   * necessary, and a gap before the position is filled with zeros. Writes of different ranges may
+   * run at the same time. The first change of a stored chunk copies the rest of it, up to 16 MiB.
    */
   ObjectInfo write(String bucket, String key, long offset, ByteBuffer source);
 
