@@ -16,6 +16,7 @@ import io.cusinart.files.internal.chunks.ChunkProtocol.Verb;
 import io.cusinart.files.internal.directory.ChunkLocation;
 import io.cusinart.files.internal.directory.RefusedException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,6 +51,9 @@ public final class ChunkPeers implements AutoCloseable {
 
   /** Beyond this number of queued blocks, this node's uploads write on their own threads. */
   private static final int MAX_QUEUED_OWN_WRITES = 4_096;
+
+  /** Hundreds of tasks may queue for the few calls to a busy node, each of which ends in time. */
+  private static final Duration MAX_WAIT_FOR_REQUIRED_COPY = Duration.ofMinutes(1);
 
   /** Interval at which a thread that waits for a peer checks whether it is suspected. */
   private static final long POLL_MILLIS = 100;
@@ -179,11 +183,15 @@ public final class ChunkPeers implements AutoCloseable {
    * too many calls in flight.
    */
   CompletableFuture<Answer> call(PeerId peer, Call call) {
+    return call(peer, call, ChunkProtocol.TIMEOUT);
+  }
+
+  private CompletableFuture<Answer> call(PeerId peer, Call call, Duration maxWait) {
     if (isSelf(peer)) {
       return CompletableFuture.completedFuture(count(serve(call), localBytes));
     }
     Semaphore permit = permits.computeIfAbsent(peer, _ -> new Semaphore(MAX_CALLS_PER_PEER, true));
-    Optional<Answer> refusal = acquire(permit, peer);
+    Optional<Answer> refusal = acquire(permit, peer, maxWait);
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(refusal.get());
     }
@@ -213,10 +221,17 @@ public final class ChunkPeers implements AutoCloseable {
     }
   }
 
+  /**
+   * Like {@link #call}, for a write that fails without this holder: it waits longer for its turn.
+   */
+  CompletableFuture<Answer> writeRequiredCopy(PeerId peer, Call write) {
+    return call(peer, write, MAX_WAIT_FOR_REQUIRED_COPY);
+  }
+
   /** Waits for a permit to call a peer. Returns the failure if there is none. */
-  private Optional<Answer> acquire(Semaphore permit, PeerId peer) {
+  private Optional<Answer> acquire(Semaphore permit, PeerId peer, Duration maxWait) {
     try {
-      for (long waited = 0; waited < ChunkProtocol.TIMEOUT.toMillis(); waited += POLL_MILLIS) {
+      for (long waited = 0; waited < maxWait.toMillis(); waited += POLL_MILLIS) {
         if (permit.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
           return Optional.empty();
         } else if (isSuspected(peer)) {

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /**
  * Writes one chunk to its holders concurrently. A holder that fails or is suspected is dropped, as
@@ -71,9 +72,15 @@ public final class ChunkUpload {
   private void send(Verb verb, byte[] block) {
     var call = new Call(verb, id, length, block.length, block);
     var answers = new LinkedHashMap<PeerId, CompletableFuture<Answer>>();
-    boolean spare = holders.size() > required;
-    holders.forEach(each ->
-        answers.put(each, spare ? peers.writeSpareCopy(each, call) : peers.call(each, call)));
+    int spares = holders.size() - required;
+    for (PeerId each : holders) {
+      CompletableFuture<Answer> answer =
+          spares > 0 ? peers.writeSpareCopy(each, call) : peers.writeRequiredCopy(each, call);
+      answers.put(each, answer);
+      if (answer.state() == Future.State.SUCCESS && answer.resultNow().status() != Status.OK) {
+        spares--;
+      }
+    }
     inFlight.add(answers);
     length += block.length;
   }

@@ -14,9 +14,12 @@ import io.cusinart.testkit.services.SimulatedNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests, in simulated time, that the store does not wait for a node that is paused or starting. */
@@ -85,6 +88,29 @@ final class SilentNodesTest {
     ChunkLocation chunk = new ChunkUpload(peers, CHUNK, holders, 2).seal(BLOCK);
 
     assertThat(chunk.holders()).containsExactly("node-2", "node-3");
+  }
+
+  /** Takes the real time for which a read waits for its turn. */
+  @Test
+  @Tag("long")
+  void uploadQueuesLongerThanAReadForAHolderThatItNeeds() throws InterruptedException {
+    PeerId busy = startHolders().getFirst();
+    var read = new Call(Verb.READ, CHUNK, 0, 1, ChunkProtocol.NO_BYTES);
+    assertThat(IntStream.range(0, 16).mapToObj(_ -> peers.call(busy, read)))
+        .noneMatch(CompletableFuture::isDone);
+    var upload =
+        new FutureTask<>(() -> new ChunkUpload(peers, CHUNK, List.of(busy), 1).write(BLOCK), true);
+    Thread writer = Thread.ofPlatform().start(upload);
+    try {
+      for (int i = 0; i < 2; i++) {
+        assertThat(peers.call(busy, read).join().reason()).isEqualTo("it does not keep up");
+      }
+    } finally {
+      writer.interrupt();
+      writer.join();
+    }
+
+    assertThat(upload.exceptionNow()).isInstanceOf(CancellationException.class);
   }
 
   @Test
