@@ -134,6 +134,14 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
     return node.clientOf(shard).execute(command.clone());
   }
 
+  /**
+   * Applies a command like {@link #execute(int, byte[])}. If it may have been applied when the
+   * timeout ends, this call keeps asking for its reply during the grace period.
+   */
+  public CompletionStage<byte[]> execute(int shard, byte[] command, Duration grace) {
+    return node.clientOf(shard).execute(command.clone(), grace);
+  }
+
   @Override
   public CompletionStage<byte[]> query(int shard, byte[] query) {
     return node.clientOf(shard).query(query.clone());

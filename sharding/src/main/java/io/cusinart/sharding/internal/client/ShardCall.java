@@ -38,6 +38,7 @@ final class ShardCall {
   private final ShardRouter router;
   private final Scheduler scheduler;
   private final long deadlineNanos;
+  private final long graceNanos;
   private final long tableNumber;
   private final CompletableFuture<ShardReply> result = new CompletableFuture<>();
   private final AtomicReference<@Nullable Attempt> underWay = new AtomicReference<>();
@@ -49,11 +50,18 @@ final class ShardCall {
   private String lastProblem =
       "no node of it is known; the shards begin when all workers (cluster.size) have opened them";
 
-  ShardCall(ShardRequest request, ShardRouter router, Scheduler scheduler, long deadlineNanos) {
+  /** Creates a call whose deadline is later by the grace once a command may have been applied. */
+  ShardCall(
+      ShardRequest request,
+      ShardRouter router,
+      Scheduler scheduler,
+      long deadlineNanos,
+      long graceNanos) {
     this.request = request;
     this.router = router;
     this.scheduler = scheduler;
     this.deadlineNanos = deadlineNanos;
+    this.graceNanos = graceNanos;
     this.tableNumber = router.tableNumber();
   }
 
@@ -77,6 +85,10 @@ final class ShardCall {
     return mayHaveRun;
   }
 
+  private long endNanos() {
+    return mayHaveRun && number() > 0 ? deadlineNanos + graceNanos : deadlineNanos;
+  }
+
   /** Gives up the attempt under way if the time is over or another member leads by now. */
   void check(long leader, long nowNanos) {
     Attempt attempt = underWay.get();
@@ -84,7 +96,7 @@ final class ShardCall {
       return;
     }
     boolean replaced = leader != RaftMember.NOBODY && leader != attempt.target;
-    if ((replaced || nowNanos - deadlineNanos >= 0) && underWay.compareAndSet(attempt, null)) {
+    if ((replaced || nowNanos - endNanos() >= 0) && underWay.compareAndSet(attempt, null)) {
       mayHaveRun = true;
       lastProblem = replaced ? "its leader changed" : "its leader is too slow or has no majority";
       attempt(leader);
@@ -97,7 +109,7 @@ final class ShardCall {
   }
 
   private void attempt(long leader) {
-    long remaining = deadlineNanos - scheduler.nanoTime();
+    long remaining = endNanos() - scheduler.nanoTime();
     long target = leader == RaftMember.NOBODY ? anyMember() : leader;
     if (remaining <= 0 || isDone()) {
       result.completeExceptionally(failure(lastProblem, mayHaveRun));
@@ -198,7 +210,7 @@ final class ShardCall {
    * Tries again, unless the time left is so short that a refusal could be taken for a lost reply.
    */
   private void retry() {
-    long remaining = deadlineNanos - scheduler.nanoTime();
+    long remaining = endNanos() - scheduler.nanoTime();
     if (remaining
         < TimeUnit.MILLISECONDS.toNanos(Math.min(pauses * PAUSE_STEP_MILLIS, MAX_PAUSE_MILLIS))) {
       var _ =

@@ -33,7 +33,8 @@ public final class ShardClient {
   private static final long NUMBERS_PER_MILLI = 1 << 14;
 
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  private record Submission(byte[] data, long deadlineNanos, CompletableFuture<byte[]> result) {
+  private record Submission(
+      byte[] data, long deadlineNanos, long graceNanos, CompletableFuture<byte[]> result) {
 
     /** Fails the result in the way of a dependent stage, which callers unwrap. */
     void fail(Throwable cause) {
@@ -67,19 +68,25 @@ public final class ShardClient {
   }
 
   public CompletionStage<byte[]> query(byte[] query) {
-    Submission submission = newSubmission(query);
+    Submission submission = newSubmission(query, Duration.ZERO);
     prepareQuery(submission).run();
     return submission.result;
   }
 
   public CompletionStage<byte[]> execute(byte[] command) {
-    Submission submission = newSubmission(command);
+    return execute(command, Duration.ZERO);
+  }
+
+  /** Sends a command, and waits for this much longer if it may have been applied. */
+  public CompletionStage<byte[]> execute(byte[] command, Duration grace) {
+    Submission submission = newSubmission(command, grace);
     prepareCommand(submission).run();
     return submission.result;
   }
 
-  private Submission newSubmission(byte[] data) {
-    return new Submission(data, scheduler.nanoTime() + timeoutNanos, new CompletableFuture<>());
+  private Submission newSubmission(byte[] data, Duration grace) {
+    return new Submission(
+        data, scheduler.nanoTime() + timeoutNanos, grace.toNanos(), new CompletableFuture<>());
   }
 
   /** Registers a query. Returns what remains to be done without the lock. */
@@ -142,7 +149,8 @@ public final class ShardClient {
   }
 
   private ShardCall addCall(Queue<ShardCall> calls, ShardRequest request, Submission submission) {
-    var call = new ShardCall(request, router, scheduler, submission.deadlineNanos);
+    var call =
+        new ShardCall(request, router, scheduler, submission.deadlineNanos, submission.graceNanos);
     calls.add(call);
     return call;
   }
