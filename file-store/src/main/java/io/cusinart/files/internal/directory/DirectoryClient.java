@@ -32,10 +32,14 @@ public final class DirectoryClient implements AutoCloseable {
 
   private static final int SNAPSHOT_BYTES = 4 << 20;
 
-  private final ReplicatedShards shards;
+  private static final int TIMEOUTS_OF_GRACE = 5;
 
-  private DirectoryClient(ReplicatedShards shards) {
+  private final RaftShards shards;
+  private final Duration grace;
+
+  private DirectoryClient(RaftShards shards, Duration timeout) {
     this.shards = shards;
+    this.grace = timeout.multipliedBy(TIMEOUTS_OF_GRACE);
   }
 
   /** Opens the shards, of which a worker also keeps replicas. Blocks while they are read. */
@@ -48,7 +52,8 @@ public final class DirectoryClient implements AutoCloseable {
             .withSnapshotBytes(SNAPSHOT_BYTES);
     return new DirectoryClient(
         RaftShards.openNamed(
-            node, SERVICE, settings, DirectoryMachine::new, DirectoryMachine.VERSION));
+            node, SERVICE, settings, DirectoryMachine::new, DirectoryMachine.VERSION),
+        timeout);
   }
 
   /** Returns the shard that has a bucket. */
@@ -83,6 +88,16 @@ public final class DirectoryClient implements AutoCloseable {
       throw new RuntimeFailure.Unavailable(
           unanswered.getMessage() + "; no object was changed, so try again", Duration.ofSeconds(1));
     }
+  }
+
+  /**
+   * Commits an object for a Java program. The reply to a command that may have been applied is
+   * awaited for longer than the timeout, since no task is retried after an unknown outcome.
+   */
+  public ObjectEntry commitPatiently(DirectoryCommand.Commit command) {
+    byte[] encoded = DirectoryMachine.COMMANDS.encode(command);
+    CompletionStage<byte[]> reply = shards.execute(shardOf(command.bucket()), encoded, grace);
+    return await(reply, DirectoryReply.Found.class).object().entry();
   }
 
   /** Sends a command without waiting for it. Its failure is ignored. */

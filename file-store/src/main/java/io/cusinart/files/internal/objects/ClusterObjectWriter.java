@@ -115,7 +115,8 @@ final class ClusterObjectWriter extends ObjectWriter {
         throw ended();
       }
       ObjectEntry entry =
-          content.commit(chunks -> store.commit(bucket, key, chunks, List.of(), condition));
+          content.commit(
+              chunks -> store.commitPatiently(bucket, key, chunks, List.of(), condition));
       state = State.COMMITTED;
       uncommitted.onCommitted(write);
       return entry;

@@ -237,6 +237,16 @@ public final class FileStore implements AutoCloseable {
     return execute(bucket, command, Found.class).object().entry();
   }
 
+  /** Like {@link #commit}, but waits longer for an unknown outcome than an S3 client would. */
+  ObjectEntry commitPatiently(
+      String bucket,
+      String key,
+      Content content,
+      List<ObjectEntry.Header> headers,
+      WriteCondition condition) {
+    return directory.commitPatiently(new Commit(bucket, key, content, headers, condition, now()));
+  }
+
   ProgramWarnings warnings() {
     return warnings;
   }

@@ -175,6 +175,7 @@ final class PositionalWrite {
     // User metadata stays, except digests and times that tools keep of the former content.
     List<ObjectEntry.Header> headers =
         old.headers().stream().filter(each -> !DESCRIBE_CONTENT.contains(each.name())).toList();
-    return store.commit(bucket, key, content, headers, WriteCondition.ofVersion(old.version()));
+    return store.commitPatiently(
+        bucket, key, content, headers, WriteCondition.ofVersion(old.version()));
   }
 }
