@@ -15,7 +15,6 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.core.LogRecorder;
-import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.files.internal.directory.ChunkLocation;
 import io.cusinart.files.internal.text.InputWarning;
 import io.cusinart.files.internal.text.SplitSelection;
@@ -29,18 +28,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The Java API on a client and in tasks, with two nodes that hold the data. */
 @Tag("cluster")
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("client")
-final class ObjectStoreTest {
+final class ObjectStoreTest extends ClientOfTwoNodes {
 
   private static final String B = "bucket";
   private static final int CHUNK = ChunkLocation.MAX_BYTES;
@@ -48,24 +44,8 @@ final class ObjectStoreTest {
   @RegisterExtension final LogRecorder log = new LogRecorder(SplitSelection.class.getName());
   @RegisterExtension final LogRecorder warnings = new LogRecorder(InputWarning.class.getName());
 
-  private final Path directory;
-  private final FilesCluster cluster;
-  private final Cusinart client;
-  private final ObjectStore store;
-
   ObjectStoreTest() throws IOException {
-    directory = TemporaryDirectory.create();
-    cluster = new FilesCluster(directory, "lease = 5s").start("a", "b");
-    client = cluster.startClient();
-    store = ObjectStores.open(client);
-    store.createBucket(B);
-  }
-
-  @AfterAll
-  void stop() {
-    client.close();
-    cluster.close();
-    TemporaryDirectory.delete(directory);
+    super(B);
   }
 
   private static List<String> shortLines(Split split, TaskContext task) {

@@ -11,9 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
-import io.cusinart.core.Cusinart;
 import io.cusinart.core.LogRecorder;
-import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.files.internal.text.InputWarning;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -38,18 +36,15 @@ import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The ways to write an object: with a function, with a writer, and with an expected version. */
 @Tag("cluster")
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("client")
-final class ObjectWritingTest {
+final class ObjectWritingTest extends ClientOfTwoNodes {
 
   private static final String B = "reports";
   private static final byte[] EARLIER = "earlier".getBytes(UTF_8);
@@ -58,24 +53,8 @@ final class ObjectWritingTest {
 
   @RegisterExtension final LogRecorder warnings = new LogRecorder(InputWarning.class.getName());
 
-  private final Path directory;
-  private final FilesCluster cluster;
-  private final Cusinart client;
-  private final ObjectStore store;
-
   ObjectWritingTest() throws IOException {
-    directory = TemporaryDirectory.create();
-    cluster = new FilesCluster(directory, "lease = 5s").start("a", "b");
-    client = cluster.startClient();
-    store = ObjectStores.open(client);
-    store.createBucket(B);
-  }
-
-  @AfterAll
-  void stop() {
-    client.close();
-    cluster.close();
-    TemporaryDirectory.delete(directory);
+    super(B);
   }
 
   @Test
