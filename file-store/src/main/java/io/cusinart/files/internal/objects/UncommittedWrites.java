@@ -24,7 +24,7 @@ final class UncommittedWrites implements Registration {
     private volatile long bytes;
     private volatile boolean released;
 
-    /** Whether the lack of a commit is no mistake, or has been reported. */
+    /** True if the lack of a commit is no mistake, or has been reported. */
     private boolean excused;
 
     /** Creates a write to {@code BUCKET/KEY}, whose chunks the registration releases. */
