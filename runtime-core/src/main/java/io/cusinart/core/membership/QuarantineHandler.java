@@ -2,6 +2,7 @@ package io.cusinart.core.membership;
 
 import io.cusinart.core.serialization.LocalMessage;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
@@ -30,8 +31,10 @@ public final class QuarantineHandler extends AbstractMatchingBehavior<Quarantine
 
   private static final Logger LOG = LoggerFactory.getLogger(QuarantineHandler.class);
 
-  /** The path of Pekko's resolver, which is not part of Pekko's public API. */
-  private static final String PEKKO_RESOLVER = "/system/cluster/core/daemon/downingProvider";
+  /** The path of the parent of Pekko's resolver, which is not part of Pekko's public API. */
+  private static final String PEKKO_DAEMON = "/system/cluster/core/daemon";
+
+  private static final String PEKKO_RESOLVER = PEKKO_DAEMON + "/downingProvider";
 
   private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(1);
 
@@ -72,9 +75,14 @@ public final class QuarantineHandler extends AbstractMatchingBehavior<Quarantine
                 context.messageAdapter(
                     ThisActorSystemQuarantinedEvent.class,
                     event -> new QuarantinedBy(event.remoteAddress().uid()))));
+    // The daemon creates the resolver while it starts, and answers a lookup only after that.
     context.pipeToSelf(
-        cluster.system().actorSelection(PEKKO_RESOLVER).resolveOne(LOOKUP_TIMEOUT),
+        lookUp(PEKKO_DAEMON).thenCompose(_ -> lookUp(PEKKO_RESOLVER)),
         (found, failed) -> failed == null ? new ResolverFound(found) : new ResolverMissing(failed));
+  }
+
+  private CompletionStage<ActorRef> lookUp(String path) {
+    return cluster.system().actorSelection(path).resolveOne(LOOKUP_TIMEOUT);
   }
 
   @Override
