@@ -58,6 +58,9 @@ public final class ChunkPeers implements AutoCloseable {
   /** Interval at which a thread that waits for a peer checks whether it is suspected. */
   private static final long POLL_MILLIS = 100;
 
+  /** The answer to a call that was not sent, because the peer had too many others in flight. */
+  static final Answer NOT_SENT = failed("it does not keep up");
+
   private static final Answer SUSPECTED = failed("it is suspected, and has not answered");
 
   private final Membership membership;
@@ -238,7 +241,7 @@ public final class ChunkPeers implements AutoCloseable {
           return Optional.of(SUSPECTED);
         }
       }
-      return Optional.of(failed("it does not keep up"));
+      return Optional.of(NOT_SENT);
     } catch (InterruptedException _) {
       throw interrupted();
     }

@@ -1,5 +1,7 @@
 package io.cusinart.files.internal.chunks;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.services.PeerId;
@@ -20,21 +22,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
 /**
  * Writes one chunk to its holders concurrently. A holder that fails or is suspected is dropped, as
- * long as enough remain. Not thread-safe.
+ * long as enough remain. One that had no room for a block gets it later, if too few others have
+ * stored it. Not thread-safe.
  */
 public final class ChunkUpload {
 
   private static final int MAX_BLOCKS_IN_FLIGHT = 4;
 
+  private record Block(Call call, Map<PeerId, CompletableFuture<Answer>> answers) {}
+
   private final ChunkPeers peers;
   private final ChunkId id;
   private final int required;
   private final List<PeerId> holders;
-  private final Deque<Map<PeerId, CompletableFuture<Answer>>> inFlight = new ArrayDeque<>();
+  private final Deque<Block> inFlight = new ArrayDeque<>();
   private final List<String> failures = new ArrayList<>();
   private boolean full;
   private int length;
@@ -72,22 +76,16 @@ public final class ChunkUpload {
   private void send(Verb verb, byte[] block) {
     var call = new Call(verb, id, length, block.length, block);
     var answers = new LinkedHashMap<PeerId, CompletableFuture<Answer>>();
-    int spares = holders.size() - required;
-    for (PeerId each : holders) {
-      CompletableFuture<Answer> answer =
-          spares > 0 ? peers.writeSpareCopy(each, call) : peers.writeRequiredCopy(each, call);
-      answers.put(each, answer);
-      if (answer.state() == Future.State.SUCCESS && answer.resultNow().status() != Status.OK) {
-        spares--;
-      }
-    }
-    inFlight.add(answers);
+    boolean spare = holders.size() > required;
+    holders.forEach(each ->
+        answers.put(each, spare ? peers.writeSpareCopy(each, call) : peers.call(each, call)));
+    inFlight.add(new Block(call, answers));
     length += block.length;
   }
 
   private void awaitAllBut(int blocks) {
     while (inFlight.size() > blocks) {
-      inFlight.remove().forEach(this::await);
+      await(inFlight.remove());
     }
     if (holders.size() < required) {
       String reason =
@@ -99,17 +97,37 @@ public final class ChunkUpload {
     }
   }
 
-  private void await(PeerId holder, CompletableFuture<Answer> stage) {
-    if (holders.contains(holder)) {
-      Answer answer =
-          holders.size() > required
-              ? peers.awaitUnlessSuspected(holder, stage)
-              : Stages.join(stage);
-      if (answer.status() != Status.OK) {
-        holders.remove(holder);
-        failures.add(holder + ": " + answer.reason());
-        full |= answer.status() == Status.FULL;
+  /** Awaits the holders that got the block first, since they decide if the others are needed. */
+  private void await(Block block) {
+    var skipped = new ArrayList<PeerId>();
+    for (PeerId holder : List.copyOf(holders)) {
+      Answer answer = await(holder, requireNonNull(block.answers().get(holder)));
+      if (answer.equals(ChunkPeers.NOT_SENT)) {
+        skipped.add(holder);
+      } else {
+        dropIfFailed(holder, answer);
       }
+    }
+    for (PeerId holder : skipped) {
+      dropIfFailed(
+          holder,
+          holders.size() == required
+              ? Stages.join(peers.writeRequiredCopy(holder, block.call()))
+              : ChunkPeers.NOT_SENT);
+    }
+  }
+
+  private Answer await(PeerId holder, CompletableFuture<Answer> stage) {
+    return holders.size() > required
+        ? peers.awaitUnlessSuspected(holder, stage)
+        : Stages.join(stage);
+  }
+
+  private void dropIfFailed(PeerId holder, Answer answer) {
+    if (answer.status() != Status.OK) {
+      holders.remove(holder);
+      failures.add(holder + ": " + answer.reason());
+      full |= answer.status() == Status.FULL;
     }
   }
 }

@@ -99,7 +99,7 @@ final class SilentNodesTest {
     assertThat(IntStream.range(0, 16).mapToObj(_ -> peers.call(busy, read)))
         .noneMatch(CompletableFuture::isDone);
     var upload =
-        new FutureTask<>(() -> new ChunkUpload(peers, CHUNK, List.of(busy), 1).write(BLOCK), true);
+        new FutureTask<>(() -> new ChunkUpload(peers, CHUNK, List.of(busy), 1).seal(BLOCK));
     Thread writer = Thread.ofPlatform().start(upload);
     try {
       for (int i = 0; i < 2; i++) {
@@ -111,6 +111,21 @@ final class SilentNodesTest {
     }
 
     assertThat(upload.exceptionNow()).isInstanceOf(CancellationException.class);
+  }
+
+  /** Takes the real time for which a spare copy waits for its turn. */
+  @Test
+  @Tag("long")
+  void uploadReturnsToABusyHolderWhenAnotherHasDied() {
+    List<PeerId> holders = startHolders();
+    var read = new Call(Verb.READ, CHUNK, 0, 1, ChunkProtocol.NO_BYTES);
+    assertThat(IntStream.range(0, 16).mapToObj(_ -> peers.call(holders.getFirst(), read)))
+        .noneMatch(CompletableFuture::isDone);
+    cluster.node(3).kill();
+
+    ChunkLocation chunk = new ChunkUpload(peers, CHUNK, holders, 2).seal(BLOCK);
+
+    assertThat(chunk.holders()).containsExactly("node-2", "node-4");
   }
 
   @Test
