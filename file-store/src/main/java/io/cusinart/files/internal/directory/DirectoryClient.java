@@ -76,14 +76,22 @@ public final class DirectoryClient implements AutoCloseable {
     var _ = execute(shard, command, Done.class);
   }
 
+  /** Returns the time for which a write of a Java program awaits a reply beyond the timeout. */
+  public Duration grace() {
+    return grace;
+  }
+
   /**
    * Applies a command that only prepares a write. If its reply is lost, no object has changed and
    * the write may be repeated, so the failure is {@link RuntimeFailure.Unavailable}.
+   *
+   * @param extraTime time beyond the timeout for which the reply of a slow leader is awaited
    */
   public <R extends DirectoryReply> R prepare(
-      String bucket, DirectoryCommand command, Class<R> reply) {
+      String bucket, DirectoryCommand command, Class<R> reply, Duration extraTime) {
+    byte[] encoded = DirectoryMachine.COMMANDS.encode(command);
     try {
-      return execute(shardOf(bucket), command, reply);
+      return await(shards.execute(shardOf(bucket), encoded, extraTime), reply);
     } catch (RuntimeFailure.Indeterminate unanswered) {
       throw new RuntimeFailure.Unavailable(
           unanswered.getMessage() + "; no object was changed, so try again", Duration.ofSeconds(1));

@@ -46,8 +46,12 @@ final class ChunkAllocator {
     this.maxAgeNanos = Math.min(MAX_AGE.toNanos(), lease.toNanos() / 5);
   }
 
-  /** Returns an id whose lease has most of its time left. May block. */
-  ChunkId next(String bucket) {
+  /**
+   * Returns an id whose lease has most of its time left. May block.
+   *
+   * @param grace time beyond the timeout for which the reply of a slow leader is awaited
+   */
+  ChunkId next(String bucket, Duration grace) {
     int shard = directory.shardOf(bucket);
     Spares spares = shards.get(shard);
     List<ChunkId> stale = List.of();
@@ -70,15 +74,17 @@ final class ChunkAllocator {
       spares.refilling |= count > 1;
     }
     release(shard, stale);
-    return count == 1 ? allocate(bucket, 1).getFirst() : refill(bucket, count, period);
+    return count == 1
+        ? allocate(bucket, 1, grace).getFirst()
+        : refill(bucket, count, period, grace);
   }
 
-  private ChunkId refill(String bucket, int count, long period) {
+  private ChunkId refill(String bucket, int count, long period, Duration grace) {
     int shard = directory.shardOf(bucket);
     Spares spares = shards.get(shard);
     List<ChunkId> rest = List.of();
     try {
-      List<ChunkId> ids = allocate(bucket, count);
+      List<ChunkId> ids = allocate(bucket, count, grace);
       rest = ids.subList(1, ids.size());
       return ids.getFirst();
     } finally {
@@ -93,10 +99,10 @@ final class ChunkAllocator {
     }
   }
 
-  private List<ChunkId> allocate(String bucket, int count) {
+  private List<ChunkId> allocate(String bucket, int count, Duration grace) {
     var command =
         new Allocate(bucket, ThreadLocalRandom.current().nextLong(), lease.toMillis(), count);
-    return directory.prepare(bucket, command, Allocated.class).ids();
+    return directory.prepare(bucket, command, Allocated.class, grace).ids();
   }
 
   private void release(int shard, List<ChunkId> ids) {

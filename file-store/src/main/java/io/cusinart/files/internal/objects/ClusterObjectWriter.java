@@ -48,7 +48,7 @@ final class ClusterObjectWriter extends ObjectWriter {
     this.store = store;
     this.bucket = bucket;
     this.key = key;
-    this.content = store.write(bucket);
+    this.content = store.writePatiently(bucket);
     this.openStreams = openStreams;
     this.uncommitted = uncommitted;
     this.write = new UncommittedWrites.Write(bucket + "/" + key, content.lease()::release);

@@ -39,6 +39,7 @@ public final class ContentWriter extends OutputStream {
 
   private final FileStore store;
   private final String bucket;
+  private final Duration grace;
   private final Leases.Lease lease;
   private final MessageDigest md5 = ETags.digest("MD5");
   private final List<ChunkLocation> chunks = new ArrayList<>();
@@ -52,9 +53,10 @@ public final class ContentWriter extends OutputStream {
 
   private volatile boolean settled;
 
-  ContentWriter(FileStore store, String bucket) {
+  ContentWriter(FileStore store, String bucket, Duration grace) {
     this.store = store;
     this.bucket = bucket;
+    this.grace = grace;
     this.lease = store.leases().open();
   }
 
@@ -145,7 +147,7 @@ public final class ContentWriter extends OutputStream {
       throw new RefusedException(
           Reason.TOO_LARGE, "an object has at most 1 TiB; split it into several");
     }
-    ChunkId id = store.allocator().next(bucket);
+    ChunkId id = store.allocator().next(bucket, grace);
     lease.add(id);
     StorageNodes nodes = store.nodes();
     List<StorageNode> holders = ChunkPlacement.forWrite(id, nodes.all(), nodes.self());

@@ -1,9 +1,11 @@
 package io.cusinart.files.internal.objects;
 
+import io.cusinart.files.internal.directory.DirectoryCommand;
 import io.cusinart.files.internal.directory.DirectoryCommand.Abort;
 import io.cusinart.files.internal.directory.DirectoryCommand.BeginUpload;
 import io.cusinart.files.internal.directory.DirectoryCommand.CommitPart;
 import io.cusinart.files.internal.directory.DirectoryCommand.ReplaceParts;
+import io.cusinart.files.internal.directory.DirectoryReply;
 import io.cusinart.files.internal.directory.DirectoryReply.Begun;
 import io.cusinart.files.internal.directory.DirectoryReply.Done;
 import io.cusinart.files.internal.directory.PartNames;
@@ -45,20 +47,24 @@ public final class DatasetUploads {
   /** Begins a write, and returns the id of its upload. */
   public long begin() {
     var command = new BeginUpload(bucket, names.uploadKey(), List.of(), store.now());
-    return store.directory().prepare(bucket, command, Begun.class).upload();
+    return prepare(command, Begun.class).upload();
   }
 
   /** Stores a partition, or replaces the copy of an earlier attempt. */
   public void write(long upload, int index, PartContent content) throws IOException {
-    try (ContentWriter writer = store.write(bucket)) {
+    try (ContentWriter writer = store.writePatiently(bucket)) {
       content.writeTo(writer);
       var _ =
           writer.commit(chunks -> {
             var command =
                 new CommitPart(bucket, names.uploadKey(), upload, index + 1, chunks, store.now());
-            return store.directory().prepare(bucket, command, Done.class);
+            return prepare(command, Done.class);
           });
     }
+  }
+
+  private <R extends DirectoryReply> R prepare(DirectoryCommand command, Class<R> reply) {
+    return store.directory().prepare(bucket, command, reply, store.directory().grace());
   }
 
   /** Replaces all parts with this prefix by the partitions of the upload. Idempotent. */

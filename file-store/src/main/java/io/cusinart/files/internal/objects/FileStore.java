@@ -223,7 +223,13 @@ public final class FileStore implements AutoCloseable {
   /** Begins to write chunks for an object of this bucket. */
   public ContentWriter write(String bucket) {
     requireDirectorySpace();
-    return new ContentWriter(this, bucket);
+    return new ContentWriter(this, bucket, Duration.ZERO);
+  }
+
+  /** Like {@link #write}, but waits longer for a slow directory than an S3 client would. */
+  ContentWriter writePatiently(String bucket) {
+    requireDirectorySpace();
+    return new ContentWriter(this, bucket, directory.grace());
   }
 
   /** Makes chunks the content of an object. */

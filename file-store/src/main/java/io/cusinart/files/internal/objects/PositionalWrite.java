@@ -77,7 +77,7 @@ final class PositionalWrite {
 
   ObjectEntry run() {
     ObjectNames.checkKey(key);
-    try (ContentWriter writer = store.write(bucket)) {
+    try (ContentWriter writer = store.writePatiently(bucket)) {
       // Writers store their own bytes concurrently. Few bytes may be merged with their neighbours.
       if (bytes.remaining() >= ChunkStore.FRAME_BYTES) {
         plan.givenChunks().forEach(each -> stored.put(each, write(each, absent().entry(), writer)));
@@ -88,7 +88,7 @@ final class PositionalWrite {
 
   /** Makes one attempt, which is refused unless the object has this version, or is absent for 0. */
   ObjectEntry run(long expectedVersion) {
-    try (ContentWriter writer = store.write(bucket)) {
+    try (ContentWriter writer = store.writePatiently(bucket)) {
       return store.turns().run(bucket, key, () -> attemptOnce(expectedVersion, writer));
     }
   }
