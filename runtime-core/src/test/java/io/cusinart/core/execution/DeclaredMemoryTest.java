@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class DeclaredMemoryTest {
 
-  private static final long LARGE = FreeHeap.fitsOnlyOnce();
+  private static final long LARGE = FreeHeap.halfOfTheLimit();
 
   private static Semaphore started = new Semaphore(0);
   private static Semaphore gate = new Semaphore(0);
