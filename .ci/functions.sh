@@ -105,9 +105,11 @@ conclude() { # PROJECT...
 }
 
 # Runs Maven without the optimizing JIT compiler, whose work would compete with the tests.
-# The long tests use the fixed seed too, unless TEST_SEED is set.
+# The long tests use the fixed seed too, unless TEST_SEED is set. Downloads are not resumable,
+# because concurrent jobs that download the same artifact would share its partial file.
 maven() { # ARGUMENT...
   MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -B -ntp \
+    -Daether.connector.resumeDownloads=false \
     "-Dcusinart.test.seed=${TEST_SEED:-1}" "${skipped_parts[@]}" "$@"
 }
 
