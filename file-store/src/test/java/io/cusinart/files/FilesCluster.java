@@ -2,6 +2,7 @@ package io.cusinart.files;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -32,6 +34,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Nodes of the file store in this JVM, each with a data directory. Not thread-safe. */
 final class FilesCluster implements AutoCloseable {
@@ -169,6 +172,15 @@ final class FilesCluster implements AutoCloseable {
     var bytes = new byte[length];
     new Random(length).nextBytes(bytes);
     return bytes;
+  }
+
+  static void assertError(int status, String code, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            S3Exception.class,
+            error ->
+                assertThat(error.statusCode() + " " + error.awsErrorDetails().errorCode())
+                    .isEqualTo(status + " " + code));
   }
 
   static void assertContent(ObjectStore store, String bucket, String key, byte[] expected)
