@@ -12,7 +12,10 @@ import io.cusinart.files.internal.directory.DirectoryClient;
 import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.testkit.services.SimulatedNode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +36,7 @@ final class SilentNodesTest {
 
   private final SimulatedCluster cluster = new SimulatedCluster(4, 1);
   private final ChunkPeers peers = new ChunkPeers(cluster.node(1).services(), Optional.empty());
+  private final Map<PeerId, List<Call>> received = new HashMap<>();
 
   @AfterEach
   void close() {
@@ -43,15 +47,21 @@ final class SilentNodesTest {
   private List<PeerId> startHolders() {
     List<SimulatedNode> holders = cluster.nodes().subList(1, 4);
     for (SimulatedNode each : holders) {
+      var calls = new ArrayList<Call>();
+      received.put(each.peer(), calls);
       var _ =
           each.services()
               .peers()
               .register(
                   ChunkProtocol.PROTOCOL,
-                  (_, _) -> CompletableFuture.completedStage(Answer.ok(BLOCK)));
+                  (_, call) -> {
+                    calls.add(call);
+                    return CompletableFuture.completedStage(Answer.ok(BLOCK));
+                  });
     }
     List<PeerId> ids = holders.stream().map(SimulatedNode::peer).toList();
     var _ = new ChunkUpload(peers, CHUNK, ids, 3).seal(BLOCK); // Opens the connections.
+    received.values().forEach(List::clear);
     return ids;
   }
 
@@ -122,10 +132,17 @@ final class SilentNodesTest {
     assertThat(IntStream.range(0, 16).mapToObj(_ -> peers.call(holders.getFirst(), read)))
         .noneMatch(CompletableFuture::isDone);
     cluster.node(3).kill();
+    var upload = new ChunkUpload(peers, CHUNK, holders, 2);
 
-    ChunkLocation chunk = new ChunkUpload(peers, CHUNK, holders, 2).seal(BLOCK);
+    upload.write(BLOCK);
+    upload.write(BLOCK);
+    ChunkLocation chunk = upload.seal(BLOCK);
 
     assertThat(chunk.holders()).containsExactly("node-2", "node-4");
+    assertThat(received.get(holders.getFirst()))
+        .filteredOn(each -> each.verb() != Verb.READ)
+        .extracting(each -> each.verb() + " at " + each.offset())
+        .containsExactly("WRITE at 0", "WRITE at 1", "SEAL at 2");
   }
 
   @Test
