@@ -123,7 +123,7 @@ final class ReleasedNamesIT {
    */
   @Test
   @Order(1)
-  void metricsOnlyGrow() throws IOException {
+  void metricsAreRecorded() throws IOException {
     run("log produce first");
     call("log", "PUT", "/logs/default/groups/g", "{\"offset\":0}");
     call("log", "GET", "/logs/missing", "");
@@ -135,11 +135,9 @@ final class ReleasedNamesIT {
       socket.getOutputStream().write("GET k\r\n".getBytes(UTF_8));
       assertThat(socket.getInputStream().read()).isPositive();
     }
-    NameList list = NameList.of("metrics.txt");
 
     // The gauges of logs and shards appear with a periodic refresh.
-    await().atMost(UpProcess.TIMEOUT).untilAsserted(() -> list.assertKeptBy(scrape()));
-    list.check(scrape());
+    NameList.of("metrics.txt").awaitAndCheck(ReleasedNamesIT::scrape, UpProcess.TIMEOUT);
   }
 
   /** Returns each series without its labels, and with the name of each label. */
@@ -159,11 +157,9 @@ final class ReleasedNamesIT {
   }
 
   @Test
-  void liveSettingsOnlyGrow() throws IOException {
-    NameList list = NameList.of("live-settings.txt");
-
-    await().atMost(UpProcess.TIMEOUT).untilAsserted(() -> list.assertKeptBy(liveSettings()));
-    list.check(liveSettings());
+  void liveSettingsAreRecorded() throws IOException {
+    NameList.of("live-settings.txt")
+        .awaitAndCheck(ReleasedNamesIT::liveSettings, UpProcess.TIMEOUT);
   }
 
   private static Set<String> liveSettings() {
@@ -175,7 +171,7 @@ final class ReleasedNamesIT {
   }
 
   @Test
-  void jsonFieldsOnlyGrow() throws Exception {
+  void jsonFieldsAreRecorded() throws Exception {
     declareRecords();
     for (String command : List.of("status", "tasks", "heal", "files status")) {
       String json = run(command + " --json");

@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigResolveOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class ReleasedNamesTest {
 
   @Test
-  void commandsAndOptionsOnlyGrow() throws Exception {
+  void commandsAndOptionsAreRecorded() throws Exception {
     var root = new CommandLine(new Main());
     Object commands =
         ReflectionSupport.tryToReadFieldValue(Main.class.getDeclaredField("SUBCOMMANDS"), null)
@@ -84,7 +85,7 @@ final class ReleasedNamesTest {
 
   /** Reads the files themselves, so that no system property or variable changes a default. */
   @Test
-  void settingsOnlyGrowAndKeepTheirDefaults() throws IOException {
+  void settingsAndTheirDefaultsAreRecorded() throws IOException {
     Path starter = Path.of("../spring-boot-starter/src/main/resources/reference.conf");
     Config defaults =
         ConfigFactory.parseResources("reference.conf")
@@ -102,10 +103,20 @@ final class ReleasedNamesTest {
 
   @Test
   void removedNameFailsAndStaysInItsList(@TempDir Path directory) throws IOException {
-    var list = new NameList(Files.writeString(directory.resolve("names.txt"), "kept\nremoved\n"));
+    Path file = Files.writeString(directory.resolve("names.txt"), "kept\nremoved\n");
 
-    assertThatThrownBy(() -> list.check(Set.of("kept", "new")))
+    assertThatThrownBy(() -> new NameList(file, false).check(Set.of("kept", "new")))
         .hasMessageContaining("[\"removed\"]");
-    assertThat(list.file()).hasContent("kept\nremoved\n");
+    assertThat(file).hasContent("kept\nremoved\n");
+  }
+
+  @Test
+  void recordingDropsANameThatDoesNotAppearAndAddsANewOne(@TempDir Path directory)
+      throws IOException {
+    Path file = Files.writeString(directory.resolve("names.txt"), "kept\nremoved\n");
+
+    new NameList(file, true).awaitAndCheck(() -> Set.of("new", "kept"), Duration.ofMillis(200));
+
+    assertThat(file).hasContent("kept\nnew\n");
   }
 }

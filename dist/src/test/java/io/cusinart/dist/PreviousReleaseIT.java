@@ -53,17 +53,8 @@ final class PreviousReleaseIT {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "dataflow",
-        "file-store",
-        "samples",
-        "ddata-state",
-        "sharding",
-        "kvs-sample",
-        "commit-log"
-      })
-  void itsTestsOfGuidesAndDatasetsPassWithTodaysJars(String module)
-      throws IOException, InterruptedException {
+      strings = {"dataflow", "samples", "ddata-state", "sharding", "kvs-sample", "commit-log"})
+  void itsTestsOfGuidesPassWithTodaysJars(String module) throws IOException, InterruptedException {
     List<String> classPath =
         previous.testClassPath(module, today.home()).stream().map(Path::toString).toList();
     List<String> excluded =

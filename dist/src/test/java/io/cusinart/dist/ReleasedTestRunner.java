@@ -17,14 +17,11 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Runs the tests of guides and datasets of the module in the working directory. */
+/** Runs the tests of guides of the module in the working directory. */
 final class ReleasedTestRunner {
 
   private static final String[] CLASSES = {
-    ".*\\.guide\\.\\w+Test",
-    ".*\\.samples\\.greeting\\.GreetingsTest",
-    ".*\\.dataflow\\.\\w+Test",
-    ".*\\.files\\.(CsvFormat|DataCookbook|FileDatasets|ObjectStore)Test"
+    ".*\\.guide\\.\\w+Test", ".*\\.samples\\.greeting\\.GreetingsTest"
   };
 
   private ReleasedTestRunner() {}

@@ -59,7 +59,7 @@ final class SizesTest {
           new Exemption(
               29, "the types of ExecutionEngine's methods, which programs import together"),
           "io.cusinart.core.services.",
-          new Exemption(26, "the parts of KernelServices, whose released types cannot move"));
+          new Exemption(26, "the parts of KernelServices"));
 
   private static SourceMeasure main;
   private static SourceMeasure tests;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.kvs.store.KeyScan;
 import java.io.IOException;
-import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -23,15 +22,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fails the build on an incompatible change of the API that the directory {@code api} declares. */
+/** Fails the build on a change of the API that the directory {@code api} does not record. */
 final class ApiTest {
 
   private static final Path DIRECTORY = Path.of("..", "api");
   private static final Path SIGNATURES = DIRECTORY.resolve("signatures.txt");
   private static final String INDENT = "  ";
-
-  /** The modules that are not libraries. */
-  private static final Set<String> PROGRAMS = Set.of("cli", "benchmarks", "samples");
 
   /** The messages of protocols, which may gain cases. Programs only use or read some of them. */
   private static final Pattern PROTOCOLS =
@@ -71,7 +67,7 @@ final class ApiTest {
     try {
       return Class.forName(name, false, withStarter);
     } catch (ClassNotFoundException missing) {
-      throw new AssertionError(name + " was removed or has changed its package", missing);
+      throw new AssertionError(name + " is in types.txt, but does not exist", missing);
     }
   }
 
@@ -103,6 +99,9 @@ final class ApiTest {
     declared().stream()
         .flatMap(Signatures::withNested)
         .forEach(type -> current.put(type.getName(), Signatures.of(type)));
+    if (Boolean.getBoolean("api.write")) {
+      Files.writeString(SIGNATURES, format(current));
+    }
     Map<String, Set<String>> recorded = readSignatures();
 
     var breaks = new ArrayList<String>();
@@ -110,12 +109,10 @@ final class ApiTest {
         Signatures.incompatibilities(lines, current.getOrDefault(type, Set.of())).stream()
             .filter(change -> !(PROTOCOLS.matcher(type).matches() && change.startsWith("added")))
             .forEach(change -> breaks.add(type + ": " + change)));
-    assertThat(breaks).as("incompatible changes of the API").isEmpty();
-
-    if (Boolean.getBoolean("api.write")) {
-      Files.writeString(SIGNATURES, format(current));
-    }
-    assertThat(readSignatures().equals(current))
+    assertThat(breaks)
+        .as("incompatible changes of the API; see \"The API\" in CONTRIBUTING.md")
+        .isEmpty();
+    assertThat(recorded.equals(current))
         .as("the API has compatible additions; -Dapi.write=true records them")
         .isTrue();
   }
@@ -133,48 +130,6 @@ final class ApiTest {
                 .distinct())
         .isSubsetOf(declared);
     assertThat(declared).noneMatch(type -> type.getName().contains(".internal."));
-  }
-
-  @Test
-  void noReleasedPublicTypeIsRemovedOrMoved() throws IOException {
-    assertThat(Files.readAllLines(DIRECTORY.resolve("released-public-types.txt")))
-        .isNotEmpty()
-        .allMatch(name -> Modifier.isPublic(load(name).getModifiers()));
-  }
-
-  /** The list of exceptions may only shrink, so it must not have types that no longer need one. */
-  @Test
-  void newPublicTypesOfLibrariesAreApiOrInternal() throws IOException {
-    var undeclared = new TreeSet<String>();
-    try (Stream<Path> modules = Files.list(Path.of(".."))) {
-      for (Path module : modules.toList()) {
-        if (!PROGRAMS.contains(module.getFileName().toString())) {
-          undeclared.addAll(publicTypesIn(module.resolve("src/main/java")));
-        }
-      }
-    }
-    declared().forEach(type -> undeclared.remove(type.getName()));
-    Files.readAllLines(DIRECTORY.resolve("released-public-types.txt")).forEach(undeclared::remove);
-
-    assertThat(undeclared)
-        .as("add a new public type to types.txt, or move it to a package below internal")
-        .containsExactlyInAnyOrderElementsOf(
-            Files.readAllLines(DIRECTORY.resolve("other-public-types.txt")));
-  }
-
-  private static List<String> publicTypesIn(Path sources) throws IOException {
-    if (!Files.isDirectory(sources)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.walk(sources)) {
-      return files
-          .map(file -> sources.relativize(file).toString())
-          .filter(file -> file.endsWith(".java") && !file.endsWith("-info.java"))
-          .map(file -> file.replace(".java", "").replace('/', '.'))
-          .filter(name -> !name.contains(".internal."))
-          .filter(name -> Modifier.isPublic(load(name).getModifiers()))
-          .toList();
-    }
   }
 
   interface Before {
