@@ -66,7 +66,7 @@ final class ReleasedCluster implements AutoCloseable {
       String started = Files.readString(members).replaceAll("member .*[^123\\n]\\n", "");
       Files.writeString(
           members,
-          Pattern.compile("23[456]3([123])")
+          Pattern.compile("23[4-7]3([123])")
               .matcher(started)
               .replaceAll(old -> "" + ports.get(Integer.parseInt(old.group(1)) - 1)));
       JavaCommand worker =
@@ -105,7 +105,11 @@ final class ReleasedCluster implements AutoCloseable {
   }
 
   String at() {
-    return "--at=127.0.0.1:" + ports.getFirst();
+    return at('a');
+  }
+
+  String at(char worker) {
+    return "--at=127.0.0.1:" + ports.get(worker - 'a');
   }
 
   int filesPort() {
