@@ -148,7 +148,10 @@ final class IsolationIT {
 
       assertThat(lines)
           .containsSubsequence(FEATURES)
-          .contains("stores: [5, 4, value, signed in, 1] 5", "caught: fallback");
+          .contains(
+              "stores: [5, 4, value, signed in, 1] 5",
+              "unawaited writes: 3000",
+              "caught: fallback");
       assertThat(String.join("\n", lines))
           .containsPattern("declared: 300, java.lang.OutOfMemoryError.*heap of 576 MiB")
           .containsPattern("huge: .*rejected.*MiB to spare")

@@ -6,6 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Shared;
 import io.cusinart.api.Stages;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.TaskRefusedException;
 import io.cusinart.core.internal.blocks.BlockService;
 import io.cusinart.core.internal.code.BuildClassLoader;
@@ -152,6 +153,10 @@ final class ChildServices {
     Cusinart connected = client;
     if (connected == null || reply instanceof Reply.Reported || reply instanceof Reply.Located) {
       return reply;
+    }
+    if (BodyThreads.isCurrent()) {
+      // As on a worker, the result also covers the writes that the task has not awaited.
+      session().awaitClientCalls();
     }
     AttemptKey key = reply.key();
     connected

@@ -1,6 +1,7 @@
 package io.cusinart.state.internal;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -25,6 +26,21 @@ public interface ChangeTracker {
   default Map<Long, Long> dependencies() {
     return Map.of();
   }
+
+  /**
+   * Sends the writes that were made here at the level {@code local} to a second worker now.
+   *
+   * @return completes when that worker has them, when no other worker is trusted, or when none has
+   *     answered for some seconds. Never fails, and may complete on an event loop. Callers share
+   *     it, and must not complete it.
+   */
+  CompletableFuture<Void> replicate();
+
+  /** Like {@link #replicate}, but leaves the writes to the next regular batch. */
+  CompletableFuture<Void> whenReplicated();
+
+  /** Fetches all that the trusted workers other than a writer have. Never fails. */
+  CompletableFuture<Void> fetchFromOthers(long writer);
 
   /** Returns whether this replica has all changes of a writer up to a number. */
   boolean has(long writer, long number);

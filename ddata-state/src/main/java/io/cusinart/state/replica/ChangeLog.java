@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The numbered changes of this replica that have not been sent to all other workers. Thread-safe.
@@ -35,6 +36,7 @@ final class ChangeLog {
   private long sealed;
   private volatile long lastChange;
 
+  private final AtomicLong lastLocalWrite = new AtomicLong();
   private final Deque<Span> entries = new ArrayDeque<>();
   private long bytes;
   private volatile Runnable listener = () -> {};
@@ -56,6 +58,18 @@ final class ChangeLog {
 
   long lastChange() {
     return lastChange;
+  }
+
+  /** Returns a number that covers the writes for which no other worker had to answer. */
+  long lastLocalWrite() {
+    return lastLocalWrite.get();
+  }
+
+  /** Records that the changes so far include a write at the level {@code local}. */
+  void markLocalWrite() {
+    if (lastLocalWrite.get() < lastChange) {
+      lastLocalWrite.accumulateAndGet(lastChange, Math::max);
+    }
   }
 
   /** Records that a slot has got its first unsent change. */

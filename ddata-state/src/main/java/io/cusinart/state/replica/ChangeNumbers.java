@@ -98,6 +98,30 @@ final class ChangeNumbers implements ChangeTracker {
   }
 
   @Override
+  public CompletableFuture<Void> replicate() {
+    ChangeExchange current = exchange;
+    return current == null
+        ? CompletableFuture.completedFuture(null)
+        : current.waits().request(log.lastLocalWrite());
+  }
+
+  @Override
+  public CompletableFuture<Void> whenReplicated() {
+    ChangeExchange current = exchange;
+    return current == null
+        ? CompletableFuture.completedFuture(null)
+        : current.waits().whenConfirmed(log.lastLocalWrite());
+  }
+
+  @Override
+  public CompletableFuture<Void> fetchFromOthers(long sender) {
+    ChangeExchange current = exchange;
+    return current == null
+        ? CompletableFuture.completedFuture(null)
+        : current.fetchFromOthers(sender);
+  }
+
+  @Override
   public void beginWait() {
     ChangeExchange current = exchange;
     if (current != null) {

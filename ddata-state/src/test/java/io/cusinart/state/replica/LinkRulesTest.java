@@ -71,7 +71,8 @@ final class LinkRulesTest extends LargeStateFixture {
                     ? CompletableFuture.completedStage(ReplicaReply.DONE)
                     : REFUSED);
 
-    assertThat(succeeds(new ChangeSender(replica, 1, peer, () -> 0).send())).isEqualTo(ignored);
+    assertThat(succeeds(new ChangeSender(replica, 1, peer, () -> 0, _ -> {}).send()))
+        .isEqualTo(ignored);
     assertThat(succeeds(repairFrom(peer).read(slot))).isEqualTo(ignored);
   }
 

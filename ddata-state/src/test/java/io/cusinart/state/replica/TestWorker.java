@@ -72,7 +72,7 @@ final class TestWorker {
   ReplicaLink linkTo(PeerReplica peer) {
     return new ReplicaLink(
         peer,
-        new ChangeSender(replica, id.incarnation(), peer, () -> 0),
+        new ChangeSender(replica, id.incarnation(), peer, () -> 0, _ -> {}),
         new ReplicaRepair(replica, peer, new TransferTurns(replica)));
   }
 

@@ -44,8 +44,10 @@ public sealed interface Consistency {
   }
 
   /**
-   * Returns the consistency of this node alone: calls complete immediately, even while the node is
-   * cut off. The default of all handles. On a client it means one worker.
+   * Returns the consistency that needs no quorum, which is the default of all handles. A read uses
+   * the copy of this node, or of a client's worker. A write completes when a second worker has it,
+   * or at once if none can be reached. In a task it completes at once, and the task's result waits
+   * instead.
    */
   static Consistency local() {
     return Local.INSTANCE;

@@ -125,8 +125,8 @@ final class AttemptBody {
     if (type == StateManager.class) {
       writes().beforeStateCall();
     }
-    // A view of the state keeps the codec of its creator, whichever thread uses it later.
-    return type == StateManager.class && build != null
+    // A view of the state keeps its creator's codec and attempt, whichever thread uses it later.
+    return type == StateManager.class
         ? BodyThreads.as(attempt, () -> ((StateManager) service).with(StateOptions.DEFAULT))
         : service;
   }
@@ -139,9 +139,9 @@ final class AttemptBody {
     return writes;
   }
 
-  /** Adds the writes of the body and of its tasks to a reply. */
-  Reply withWrites(Reply reply) {
-    return writes == null ? reply : Reply.WithWrites.of(reply, writes.token());
+  /** Returns null if the body has used neither the state nor the engine. */
+  @Nullable AttemptWrites writesIfAny() {
+    return writes;
   }
 
   private Object requireService(Class<?> type) {

@@ -4,14 +4,23 @@ import io.cusinart.api.Stages;
 import io.cusinart.core.internal.context.StateHeader;
 import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.Reply;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /** The writes to replicated state that an attempt must see, and those it reports. Thread-safe. */
 final class AttemptWrites {
 
   private final TaskAttempt attempt;
   private final StateSession session;
+
+  /**
+   * An object of its own, so that a handle which outlives the attempt does not keep it in memory.
+   */
+  private final AtomicBoolean running = new AtomicBoolean(true);
+
   private volatile boolean usesState;
   private volatile boolean hasChildren;
 
@@ -56,9 +65,53 @@ final class AttemptWrites {
     }
   }
 
-  /** Returns a token that covers the writes of the body and of its completed tasks. */
-  StateToken token() {
+  /** See {@link BodyThreads#coverStateWrites}. */
+  BooleanSupplier cover() {
+    beforeStateCall();
+    return running::get;
+  }
+
+  /** See {@link BodyThreads#awaitStateReplication}. */
+  void awaitReplication() {
+    awaitHeldCalls();
+    CompletableFuture<Void> replicated = replicate();
+    if (!replicated.isDone()) {
+      attempt.releaseSlot();
+      try {
+        awaitUnlessCancelled(replicated);
+      } finally {
+        attempt.reclaimSlot();
+      }
+    }
+  }
+
+  /** Waits for the replication without releasing the slot, if the caller is the body. */
+  void pauseBody() {
+    if (attempt.equals(BodyThreads.caller())) {
+      awaitUnlessCancelled(replicate());
+    }
+  }
+
+  /** Completes when the regular replication has taken the writes so far to a second worker. */
+  CompletableFuture<Void> whenReplicated() {
+    return usesState ? session.whenReplicated() : CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Replicates the writes so far. Later ones, of threads that the body has left, wait themselves.
+   */
+  CompletableFuture<Void> end() {
+    running.set(false);
+    return replicate();
+  }
+
+  private CompletableFuture<Void> replicate() {
+    return usesState ? session.replicate() : CompletableFuture.completedFuture(null);
+  }
+
+  /** Adds a token that covers the writes of the body and of its completed tasks. */
+  Reply addTo(Reply reply) {
     StateToken own = usesState ? session.writes() : StateToken.NONE;
-    return hasChildren ? own.merge(session.received()) : own;
+    return Reply.WithWrites.of(reply, hasChildren ? own.merge(session.received()) : own);
   }
 }

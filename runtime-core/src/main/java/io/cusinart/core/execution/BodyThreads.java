@@ -2,6 +2,7 @@ package io.cusinart.core.execution;
 
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.services.Registration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,27 @@ public final class BodyThreads {
   public static void beforeStateCall() {
     if (BODY.get() instanceof TaskAttempt attempt) {
       attempt.body().writes().beforeStateCall();
+    }
+  }
+
+  /**
+   * Makes the result of the calling body wait for the replication of writes to replicated state,
+   * and may block as {@link #beforeStateCall} does. Returns a test, for any thread, of whether that
+   * result still covers a write that has been made; it is false if the caller runs no body.
+   */
+  public static BooleanSupplier coverStateWrites() {
+    return BODY.get() instanceof TaskAttempt attempt
+        ? attempt.body().writes().cover()
+        : () -> false;
+  }
+
+  /**
+   * Waits until a second worker has the calling body's writes to replicated state, for a result
+   * that leaves the worker by another way than its reply.
+   */
+  public static void awaitStateReplication() {
+    if (BODY.get() instanceof TaskAttempt attempt) {
+      attempt.body().writes().awaitReplication();
     }
   }
 

@@ -43,7 +43,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   }
 
   private final Request.RunTask task;
-  private final ReplySender replies;
+  final AttemptReplies replies;
   private final AttemptContext context;
   private final EndListener listener;
   private final AttemptBody body;
@@ -64,10 +64,10 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   TaskAttempt(
       Request.RunTask task, ReplySender replies, AttemptContext context, EndListener listener) {
     this.task = task;
-    this.replies = replies;
     this.context = context;
     this.listener = listener;
     this.body = new AttemptBody(this, context);
+    this.replies = new AttemptReplies(body, replies);
     this.clock = new AttemptClock(task, context.cpuClock(), System.nanoTime());
   }
 
@@ -94,14 +94,14 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     if (attempt() > 1) {
       // An earlier attempt of this task was lost, perhaps because its body has ended the process.
       // In case this happens again, the submitter must know that this attempt has started.
-      replies.tellAndFlush(new Reply.Reported(task.key(), 0, ""));
+      replies.reportStart(new Reply.Reported(task.key(), 0, ""));
     }
     clock.startCpuTime();
     Reply reply = body.run();
     context.heap().onEnded(task.key());
     if (markEnded()) {
       listener.onEnd(task, heldNanos());
-      replies.tell(body.withWrites(context.load().addTo(reply)));
+      replies.sendLast(context.load().addTo(reply));
       context.services().scopes().get().recordEnd(new RunningAttempt(this), reply);
     }
   }
@@ -139,7 +139,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
         return;
       }
     }
-    replies.tell(body.withWrites(reply));
+    replies.send(reply);
   }
 
   /** Returns the request that this attempt carries out. */
@@ -174,7 +174,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     childCancels.forEach(Runnable::run);
     if (neverStarted) {
       listener.onEnd(task, 0);
-      replies.tell(new Reply.GivenUp(task.key(), false));
+      replies.sendLast(new Reply.GivenUp(task.key(), false));
     }
     return neverStarted;
   }
@@ -199,7 +199,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
       phase = Phase.ENDED;
     }
     listener.onEnd(task, 0);
-    replies.tell(last);
+    replies.sendLast(last);
     return true;
   }
 
@@ -243,7 +243,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
         phase = Phase.ENDED;
       }
       listener.onEnd(task, System.nanoTime() - startedNanos());
-      replies.tell(new Reply.Unusable(task.key(), SystemExitCall.message()));
+      replies.sendLast(new Reply.Unusable(task.key(), SystemExitCall.message()));
     }
     return call;
   }
@@ -284,7 +284,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     // A body that has tried to exit was not cancelled yet, and must start no further elements.
     cancel();
     listener.onEnd(task, ranNanos);
-    replies.tell(exit.orElseGet(() -> new Reply.GivenUp(task.key(), true)));
+    replies.sendLast(exit.orElseGet(() -> new Reply.GivenUp(task.key(), true)));
     return true;
   }
 
@@ -384,7 +384,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     }
     String text = ThrowableFormatter.cut(note, MAX_NOTE_CHARS);
     double bounded = Math.clamp(fraction, 0, 1);
-    replies.tell(new Reply.Reported(task.key(), bounded, text));
+    replies.send(new Reply.Reported(task.key(), bounded, text));
   }
 
   @Override

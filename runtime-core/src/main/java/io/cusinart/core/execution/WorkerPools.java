@@ -136,11 +136,11 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   }
 
   /**
-   * Forgets an attempt. Must be called after its last reply was sent, so that {@code Missing} never
-   * overtakes that reply.
+   * Forgets an attempt that has made its last reply, as soon as that was sent, so that {@code
+   * Missing} never overtakes it.
    */
   private void removeAttempt(TaskAttempt attempt) {
-    attempts.remove(attempt.task().key(), attempt);
+    attempt.replies.afterAll(() -> attempts.remove(attempt.task().key(), attempt));
     monitor.onAnswered(attempt);
   }
 

@@ -97,13 +97,26 @@ final class ClientCalls {
     return enqueue(name, new Exchange<>(call, result), result);
   }
 
+  /** Waits until the calls that are open now have ended, successfully or not. */
+  void awaitOpen() {
+    var ends = new ArrayList<CompletableFuture<Boolean>>();
+    synchronized (this) {
+      for (Deque<Pending> queue : queues.values()) {
+        ends.add(new CompletableFuture<>());
+        queue.add(new Exchange<>(() -> true, ends.getLast()));
+        open++;
+      }
+    }
+    ends.forEach(CompletableFuture::join);
+  }
+
   private <R extends @Nullable Object> CompletionStage<R> enqueue(
       String name, Pending call, CompletionStage<R> result) {
     synchronized (this) {
       if (closed) {
         return refuse("the state of this client is closed");
       }
-      if (open == MAX_OPEN) {
+      if (open >= MAX_OPEN) {
         return refuse("%s calls are open; wait for their results".formatted(MAX_OPEN));
       }
       open++;

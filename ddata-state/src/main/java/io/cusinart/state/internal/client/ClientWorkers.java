@@ -25,13 +25,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Chooses the worker of a client, and stays with it until it fails. Thread-safe. */
 final class ClientWorkers {
-
-  private static final Logger LOG = LoggerFactory.getLogger(ClientWorkers.class);
 
   private final StateSession session;
   private final PeerClient<Call, Result> calls;
@@ -98,7 +94,7 @@ final class ClientWorkers {
         }
         ClientWorker worker = connect(id);
         R result = call.apply(worker);
-        prefer(worker);
+        preferred = worker;
         return result;
       } catch (RuntimeFailure.Unavailable failed) {
         problem =
@@ -129,17 +125,6 @@ final class ClientWorkers {
                         .exceptionallyCompose(failed ->
                             CompletableFuture.failedStage(ClientWorker.asReadFailure(failed)))
                     : earlier));
-  }
-
-  private synchronized void prefer(ClientWorker worker) {
-    ClientWorker before = preferred;
-    preferred = worker;
-    if (before != null && !before.id().equals(worker.id()) && before.hasRecentWrites()) {
-      LOG.warn(
-          "This client now uses the replicated state of [{}] instead of [{}]; if that worker has crashed, its last writes at the level local may be lost, which majority prevents",
-          worker.id(),
-          before.id());
-    }
   }
 
   void close() {

@@ -35,6 +35,11 @@ public interface HandleContext {
 
   HandleContext withLevel(Consistency newLevel);
 
+  /** Returns a context whose writes complete by a rule. On a client, its worker decides. */
+  default HandleContext withCompletion(WriteCompletion newCompletion) {
+    return this;
+  }
+
   /**
    * Applies a function to the bucket of this name, after fetching it from other nodes as the
    * consistency requires.

@@ -21,10 +21,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Creates handles with the same options. Immutable. */
-public record HandleFactory(StateContext state, ValueCodec values, StateOptions options)
+public record HandleFactory(
+    StateContext state, ValueCodec values, StateOptions options, WriteCompletion completion)
     implements StateManager {
 
   private static final int MAX_NAME_BYTES = 1_024;
+
+  /** Creates a factory whose writes do not wait for a second worker. */
+  public HandleFactory(StateContext state, ValueCodec values, StateOptions options) {
+    this(state, values, options, WriteCompletion.IMMEDIATE);
+  }
 
   private HandleContext contextOf(String name, StateKind kind) {
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
@@ -33,8 +39,9 @@ public record HandleFactory(StateContext state, ValueCodec values, StateOptions 
           "a name must have 1 to %d bytes of UTF-8 but has %d; choose a shorter one"
               .formatted(MAX_NAME_BYTES, bytes));
     }
-    return state.contextOf(
-        values, new EntryKey(name, StateKindCodes.numberOf(kind)), kind, options);
+    return state
+        .contextOf(values, new EntryKey(name, StateKindCodes.numberOf(kind)), kind, options)
+        .withCompletion(completion);
   }
 
   @Override
@@ -74,7 +81,7 @@ public record HandleFactory(StateContext state, ValueCodec values, StateOptions 
 
   @Override
   public StateManager with(StateOptions newOptions) {
-    return new HandleFactory(state, values, newOptions);
+    return new HandleFactory(state, values, newOptions, completion);
   }
 
   @Override
@@ -89,6 +96,6 @@ public record HandleFactory(StateContext state, ValueCodec values, StateOptions 
 
   @Override
   public CompletionStage<Optional<StateEntry>> delete(String name, Consistency consistency) {
-    return state.delete(name, consistency);
+    return completion.of(state.delete(name, consistency), consistency);
   }
 }

@@ -123,8 +123,14 @@ final class StateClientBatch {
             : failed);
   }
 
+  private boolean writesLocally() {
+    return writes && batch.key().toDescriptor().level().equals(StateClientProtocol.Level.LOCAL);
+  }
+
   private CompletionStage<Reply> reply() {
     return CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
+        .thenCompose(
+            _ -> writesLocally() ? session.replicate() : CompletableFuture.completedFuture(null))
         .thenApply(_ -> {
           var outcomes = new ArrayList<Outcome>(started.size());
           started.forEach(each -> outcomes.add(each.resultNow()));

@@ -164,7 +164,8 @@ final class StateClientService implements Registration {
                         each.tag(),
                         new EncodedValue(each.value())))
                 .toList());
-    Stages.join(contextOf(apply.key()).updateParts(_ -> changes));
+    Stages.join(
+        contextOf(apply.key()).withCompletion(state.completion()).updateParts(_ -> changes));
     return Reply.ofOutcomes(session.writes().toBytes(), List.of());
   }
 

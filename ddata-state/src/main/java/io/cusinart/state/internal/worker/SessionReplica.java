@@ -17,12 +17,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Lets the tasks, programs and clients of a worker wait for the writes that they must see. A writer
- * that does not send them in time is given up, so that the state stays available. Thread-safe.
+ * that does not send them in time is given up, so that the state stays available; its completed
+ * writes are then fetched from the other workers. Thread-safe.
  */
 public final class SessionReplica implements StateSession.LocalReplica {
 
@@ -37,8 +39,12 @@ public final class SessionReplica implements StateSession.LocalReplica {
 
   private record Wait(long writer, long number, long startNanos, CompletableFuture<Void> done) {}
 
-  /** A change that has not arrived within a timeout. */
-  private record GivenUp(long number, Duration timeout) {}
+  /**
+   * A change that has not arrived within a timeout.
+   *
+   * @param fetched completes when this replica has what the other workers have of its writer
+   */
+  private record GivenUp(long number, Duration timeout, CompletableFuture<Void> fetched) {}
 
   private final ChangeTracker changes;
   private final Runnable heldCalls;
@@ -91,6 +97,16 @@ public final class SessionReplica implements StateSession.LocalReplica {
   }
 
   @Override
+  public CompletableFuture<Void> replicate() {
+    return changes.replicate();
+  }
+
+  @Override
+  public CompletableFuture<Void> whenReplicated() {
+    return changes.whenReplicated();
+  }
+
+  @Override
   public void awaitHeldCalls() {
     heldCalls.run();
   }
@@ -117,9 +133,12 @@ public final class SessionReplica implements StateSession.LocalReplica {
   private void proceed(Wait wait) {
     if (closed || changes.has(wait.writer, wait.number)) {
       finish(wait);
-    } else if (givesUp(wait)) {
+      return;
+    }
+    GivenUp silent = giveUpIfDue(wait);
+    if (silent != null) {
       misses.increment();
-      finish(wait);
+      var _ = silent.fetched.thenRun(() -> finish(wait));
     } else {
       var _ =
           changes.catchUp(wait.writer, wait.number).thenAccept(arrived -> onAnswer(wait, arrived));
@@ -134,12 +153,15 @@ public final class SessionReplica implements StateSession.LocalReplica {
     }
   }
 
-  /** A writer that still owes a change from an equally long wait is not waited for again. */
-  private synchronized boolean givesUp(Wait wait) {
+  /**
+   * Returns null if the wait goes on. A writer that still owes a change from an equally long wait
+   * is not waited for again.
+   */
+  private synchronized @Nullable GivenUp giveUpIfDue(Wait wait) {
     long waitedNanos = scheduler.nanoTime() - wait.startNanos;
     GivenUp before = givenUp.get(wait.writer);
     if (before == null && waitedNanos < SUSPECTED_TIMEOUT.toNanos()) {
-      return false; // Saves a search of all members for each writer of a token.
+      return null; // Saves a search of all members for each writer of a token.
     }
     MembershipView view = members.get();
     boolean trusted =
@@ -148,20 +170,21 @@ public final class SessionReplica implements StateSession.LocalReplica {
     if (before != null
         && before.timeout.compareTo(timeout) >= 0
         && !changes.has(wait.writer, before.number)) {
-      return true;
+      return before;
     }
     if (waitedNanos < timeout.toNanos()) {
-      return false;
+      return null;
     }
     if (givenUp.size() >= MAX_GIVEN_UP) {
       givenUp.clear();
     }
-    givenUp.put(wait.writer, new GivenUp(wait.number, timeout));
+    var silent = new GivenUp(wait.number, timeout, changes.fetchFromOthers(wait.writer));
+    givenUp.put(wait.writer, silent);
     LOG.warn(
-        "The latest writes of worker [{}] have not arrived within [{}] s; local reads of replicated state go on without them",
+        "The latest writes of worker [{}] have not arrived within [{}] s; local reads of replicated state go on with the copies that the other workers have",
         view.member(wait.writer).map(PeerId::toString).orElse(Long.toHexString(wait.writer)),
         timeout.toSeconds());
-    return true;
+    return silent;
   }
 
   private void finish(Wait wait) {

@@ -143,6 +143,21 @@ final class SessionReplicaTest {
     }
 
     @Override
+    public CompletableFuture<Void> replicate() {
+      return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> whenReplicated() {
+      return replicate();
+    }
+
+    @Override
+    public CompletableFuture<Void> fetchFromOthers(long writer) {
+      return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
     public long stable(long writer) {
       return stable;
     }

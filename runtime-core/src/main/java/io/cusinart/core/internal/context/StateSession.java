@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The writes to replicated state that a node and its tasks must see: its own, and those of the
  * tasks whose replies it has received. A node has one session through all its incarnations.
- * Thread-safe; only {@link #awaitHeldCalls} blocks.
+ * Thread-safe; only the methods that begin with {@code await} block.
  *
  * <p>The session forgets the write of another node after one to two minutes. By then each worker
  * has the write, or has a health issue.
@@ -27,6 +27,16 @@ public final class StateSession {
      */
     CompletableFuture<Void> catchUp(StateToken token);
 
+    /**
+     * Sends the writes that were made on this worker to a second one now. Completes when that
+     * worker has them or none can be reached, possibly on an event loop. Must neither block nor
+     * fail.
+     */
+    CompletableFuture<Void> replicate();
+
+    /** Like {@link #replicate}, but lets the writes wait to be sent together with later ones. */
+    CompletableFuture<Void> whenReplicated();
+
     /** Waits for the calls that the replica holds while it starts. */
     void awaitHeldCalls();
   }
@@ -40,6 +50,7 @@ public final class StateSession {
   private final CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
   private final LongSupplier clock;
   private volatile @Nullable LocalReplica replica;
+  private volatile Runnable clientCalls = () -> {};
   private volatile StateToken received = StateToken.NONE;
   private volatile CompletableFuture<Void> visible = done;
   private volatile long periodStartNanos;
@@ -148,6 +159,28 @@ public final class StateSession {
   /** Completes when this node has caught up with the writes that it has received so far. */
   public CompletableFuture<Void> whenVisible() {
     return visible;
+  }
+
+  /** See {@link LocalReplica#replicate}. Completes at once if this node has no replica. */
+  public CompletableFuture<Void> replicate() {
+    LocalReplica local = replica;
+    return local == null ? done : local.replicate();
+  }
+
+  /** See {@link LocalReplica#whenReplicated}. Completes at once if this node has no replica. */
+  public CompletableFuture<Void> whenReplicated() {
+    LocalReplica local = replica;
+    return local == null ? done : local.whenReplicated();
+  }
+
+  /** Sets the action that waits for the calls which this client has sent to its worker so far. */
+  public void setClientCalls(Runnable await) {
+    clientCalls = await;
+  }
+
+  /** Waits for the open calls of a client, each of which has a timeout. */
+  public void awaitClientCalls() {
+    clientCalls.run();
   }
 
   /** See {@link LocalReplica#awaitHeldCalls}. */

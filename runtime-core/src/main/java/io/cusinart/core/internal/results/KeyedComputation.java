@@ -98,6 +98,8 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
     }
     Object result = compute(keyed, task);
     ExitTrap.requireNoCall();
+    // A stored result keeps the task from running again, so its writes must be safe first.
+    BodyThreads.awaitStateReplication();
     boolean _ = Thread.interrupted();
     if (task.cancelled()) {
       // The body may have returned early, with a result that must not become permanent.

@@ -1,0 +1,20 @@
+package io.cusinart.state.internal.handles;
+
+import io.cusinart.api.state.Consistency;
+import java.util.concurrent.CompletionStage;
+
+/** Decides when the caller of a write learns that it has completed. Thread-safe. */
+public interface WriteCompletion {
+
+  /** Adds no wait, for callers that wait for the replication of several writes together. */
+  WriteCompletion IMMEDIATE =
+      new WriteCompletion() {
+        @Override
+        public <R> CompletionStage<R> of(CompletionStage<R> applied, Consistency level) {
+          return applied;
+        }
+      };
+
+  /** Returns the stage for the caller. Must be called on the thread that has made the write. */
+  <R> CompletionStage<R> of(CompletionStage<R> applied, Consistency level);
+}
