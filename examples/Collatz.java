@@ -27,7 +27,6 @@ static int search(int block, String name, TaskContext task) {
   return block;
 }
 
-// A replicated set, whose reads and writes wait for a majority of the workers.
 static ORSet.Blocking<Long> found(StateManager state, String name) {
-  return state.<Long>orSet(name).at(Consistency.majority(Duration.ofSeconds(20))).blocking();
+  return state.<Long>orSet(name).blocking();
 }

@@ -23,8 +23,6 @@ void main(String[] args) {
 }
 
 // A task, which returns the links to new pages. It adds only its own page, so it is safe to retry.
-// If a worker dies, the set may lose the last pages of its finished tasks, which do not run again.
-// For an exact count in that case too, use the set at Consistency.majority.
 static List<String> visit(String url, int pages, String name, TaskContext task) {
   var visited = visited(task.state(), name);
   visited.add(url);

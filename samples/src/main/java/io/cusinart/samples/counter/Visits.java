@@ -34,7 +34,7 @@ public final class Visits {
       Long count = new CountVisit().execute(page, task);
       // tag::idempotent
       ORSet<TaskId> visits = task.state().orSet("visit-ids/" + page);
-      visits.at(CountVisit.MAJORITY).blocking().add(task.id());
+      visits.blocking().add(task.id());
       // end::idempotent
       if (task.attempt() == 1) {
         throw new IOException("the first attempt fails after its updates");
@@ -53,12 +53,12 @@ public final class Visits {
       var _ = cluster.engine().mapAll(new CountVisit(), Collections.nCopies(VISITS, "home"));
 
       StateManager state = cluster.service(StateManager.class);
-      long visits = state.pnCounter("visits/home").at(CountVisit.MAJORITY).blocking().get();
+      long visits = state.pnCounter("visits/home").blocking().get();
       out.println(VISITS + " tasks: the counter is " + visits);
 
       var _ = cluster.engine().submit(new FailsOnce(), "shop", Options::withRetryOfFailures).join();
-      long counted = state.pnCounter("visits/shop").at(CountVisit.MAJORITY).blocking().get();
-      int ids = state.orSet("visit-ids/shop").at(CountVisit.MAJORITY).blocking().get().size();
+      long counted = state.pnCounter("visits/shop").blocking().get();
+      int ids = state.orSet("visit-ids/shop").blocking().get().size();
       out.println("1 retried task: the counter is " + counted + ", the set of task ids has " + ids);
     }
   }
