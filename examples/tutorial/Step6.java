@@ -11,7 +11,7 @@ record CountPrimes(long size) implements DistributedComputation<Integer, Long> {
   public Long execute(Integer block, TaskContext task) {
     long count = LongStream.range(size * block, size * (block + 1)).filter(n -> isPrime(n)).count();
     IO.println("block " + block + " has " + count + " primes");
-    task.state().pnCounter("blocks").blocking().increment(1); // new
+    task.state().orSet("blocks").blocking().add(block); // new
     return count;
   }
 
@@ -27,7 +27,7 @@ void main(String[] args) {
     List<Long> counts = cluster.engine().mapAll(new CountPrimes(100_000), blocks);
     IO.println("primes: " + counts.stream().reduce(0L, Long::sum));
     StateManager state = cluster.services().service(StateManager.class); // new
-    IO.println("blocks so far: " + state.pnCounter("blocks").blocking().get()); // new
+    IO.println("blocks so far: " + state.orSet("blocks").blocking().size()); // new
   }
 }
 // end::counter

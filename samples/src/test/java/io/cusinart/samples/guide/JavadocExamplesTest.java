@@ -123,14 +123,17 @@ final class JavadocExamplesTest {
   void aProgramReadsTheStateThatItsTaskHasWritten() {
     Cusinart cluster = CLUSTER.nodes().getFirst();
     // tag::state
-    DistributedComputation<String, Long> visit =
-        (page, task) -> task.state().pnCounter(page).blocking().increment(1);
-    cluster.engine().submit(visit, "home").join();
+    DistributedComputation<String, Integer> visit =
+        (page, task) -> {
+          task.state().orSet("pages").blocking().add(page); // safe if the task runs twice
+          return page.length();
+        };
+    cluster.engine().mapAll(visit, List.of("home", "about", "home"));
     StateManager state = cluster.services().service(StateManager.class);
-    long visits = state.pnCounter("home").blocking().get();
+    int pages = state.orSet("pages").blocking().size(); // 2
     // end::state
 
-    assertThat(visits).isOne();
+    assertThat(pages).isEqualTo(2);
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.cusinart.samples.guide;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.InputOutcome;
@@ -64,11 +66,12 @@ final class JobsGuideTest {
 
     @Override
     public void onNext(Outcome<Long> outcome) {
-      if (outcome instanceof Outcome.Completed<Long>(Long count, _)) {
-        soFar += count;
-      }
-      if (subscription != null) {
-        subscription.request(1);
+      try {
+        soFar += outcome.orThrow();
+        requireNonNull(subscription).request(1);
+      } catch (RuntimeException failure) {
+        requireNonNull(subscription).cancel();
+        sum.completeExceptionally(failure);
       }
     }
 
@@ -103,7 +106,7 @@ final class JobsGuideTest {
     long total;
     JobOptions job = JobOptions.named("count tea").withProgressBar();
     try (var outcomes = engine.stream(new CountLines("tea"), pages, job)) {
-      total = outcomes.filter(InputOutcome::isCompleted).mapToLong(InputOutcome::orThrow).sum();
+      total = outcomes.mapToLong(InputOutcome::orThrow).sum();
     }
     // end::stream
     assertThat(known).containsExactly(1L, 1L);
@@ -135,5 +138,15 @@ final class JobsGuideTest {
     // end::map
 
     assertThat(total.sum.get()).isEqualTo(200);
+  }
+
+  @Test
+  void aFailedInputFailsTheSumOfTheSubscriber() {
+    Total total = new Total();
+    engine
+        .map((String text, TaskContext _) -> Long.valueOf(text), List.of("1", "n/a", "2"))
+        .subscribe(total);
+
+    assertThatThrownBy(total.sum::get).hasMessageContaining("n/a");
   }
 }
