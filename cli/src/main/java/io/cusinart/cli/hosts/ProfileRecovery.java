@@ -2,6 +2,7 @@ package io.cusinart.cli.hosts;
 
 import com.typesafe.config.Config;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.options.UserLocale;
 import io.cusinart.core.settings.ClusterToml;
 import io.cusinart.core.settings.HostPort;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,8 @@ record ProfileRecovery(List<SshHost> listed, Map<SshHost, HostFacts> recalled) {
 
   /** The JVM options that {@link NodeLaunch} puts before those of the user. */
   private static final String CHOSEN_OPTIONS =
-      "^(-Dcusinart\\.[\\w-]+\\.host=\\S+ ?)*(-XX:MaxRAMPercentage=[0-9]+( |$))?";
+      "^(-Dcusinart\\.[\\w-]+\\.host=\\S+ ?)*(-XX:MaxRAMPercentage=[0-9]+( |$))?"
+          + "(%s ?)?".formatted(UserLocale.OPTIONS_PATTERN);
 
   /**
    * Returns the inventory, with the size and the options of the node that was configured last.

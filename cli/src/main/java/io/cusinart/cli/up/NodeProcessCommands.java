@@ -5,6 +5,7 @@ import io.cusinart.cli.logging.RotatedLog;
 import io.cusinart.cli.options.CommandJvm;
 import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.cli.options.SharedConfig;
+import io.cusinart.cli.options.UserLocale;
 import io.cusinart.testkit.process.JavaCommand;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -152,6 +153,7 @@ public final class NodeProcessCommands implements NodeCommandFactory {
                         "-Dcusinart.cluster.form-after=%dms",
                         restartFormAfter.toMillis()))
                 : List.of())
+        .plusJvmArgs(UserLocale.ofThisJvm().jvmOptions(jvmArgs))
         .plusJvmArgs(jvmArgs);
   }
 }

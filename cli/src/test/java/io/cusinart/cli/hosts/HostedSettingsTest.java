@@ -3,11 +3,14 @@ package io.cusinart.cli.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.cli.options.UserLocale;
 import io.cusinart.core.settings.ClusterToml;
 import io.cusinart.core.settings.NodeSettings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.TimeZone;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class HostedSettingsTest {
 
   private static final SshHost ADA = SshHost.parse("ada=10.0.0.1");
+  private static final UserLocale NO_LOCALE = new UserLocale(Map.of());
   private static final HostInventory ONE =
       new HostInventory("me", List.of(ADA), 1, false, HostedOptions.NONE);
 
@@ -28,7 +32,7 @@ final class HostedSettingsTest {
 
   private static NodeLaunch launch(HostedSettings settings, String release, String addresses) {
     var facts = new HostFacts(Map.of("addresses", addresses), Instant.EPOCH, Instant.EPOCH);
-    return NodeLaunch.of(ADA, facts, settings, release, List.of(), "/jdk");
+    return NodeLaunch.of(ADA, facts, settings, release, List.of(), "/jdk", NO_LOCALE);
   }
 
   @Test
@@ -80,7 +84,7 @@ final class HostedSettingsTest {
   private static String launchOn(HostedSettings settings, String memoryMib, String heapPercent) {
     var values = Map.of("memory-mib", memoryMib, "heap-percent", heapPercent);
     var facts = new HostFacts(values, Instant.EPOCH, Instant.EPOCH);
-    return NodeLaunch.of(ADA, facts, settings, "r", List.of(), "/jdk").text();
+    return NodeLaunch.of(ADA, facts, settings, "r", List.of(), "/jdk", NO_LOCALE).text();
   }
 
   @ParameterizedTest
@@ -118,6 +122,39 @@ final class HostedSettingsTest {
     assertThat(settings("").driverMemory().describeOvercommit(1228, 4096)).isEmpty();
     assertThat(settings("").driverMemory().describeOvercommit(2457, 4096).orElseThrow())
         .contains("2457 MiB and 4 programs of 512 MiB", "4096 MiB", "drivers.max-running");
+  }
+
+  private static NodeLaunch launchIn(String zone, String... jvm) {
+    var system = new Properties();
+    system.putAll(Map.of("user.language", "en", "user.language.format", "de"));
+    return NodeLaunch.of(
+        ADA,
+        new HostFacts(Map.of(), Instant.EPOCH, Instant.EPOCH),
+        new HostedSettings(HostedOptions.NONE.withJvm(List.of(jvm))),
+        "r",
+        List.of(),
+        "/jdk",
+        UserLocale.of(system, TimeZone.getTimeZone(zone)));
+  }
+
+  @Test
+  void nodeHasTheZoneAndLocaleOfItsUserAndIsRestartedForOthers() {
+    NodeLaunch launch = launchIn("Asia/Tokyo");
+
+    assertThat(launch.text())
+        .contains(
+            "-Duser.country= -Duser.language=en -Duser.language.format=de ",
+            "-Duser.timezone=Asia/Tokyo ");
+    assertThat(launch.fingerprint())
+        .isEqualTo(launchIn("Asia/Tokyo").fingerprint())
+        .isNotEqualTo(launchIn("UTC").fingerprint());
+  }
+
+  @Test
+  void jvmOptionsTakePrecedenceOverTheZoneAndLocaleOfTheUser() {
+    assertThat(launchIn("Asia/Tokyo", "-Duser.timezone=UTC", "-Duser.language=fr").text())
+        .contains(" -Duser.timezone=UTC -Duser.language=fr'")
+        .doesNotContain("user.language.format");
   }
 
   @Test

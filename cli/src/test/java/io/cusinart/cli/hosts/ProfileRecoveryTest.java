@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.cli.options.UserLocale;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -20,16 +21,19 @@ final class ProfileRecoveryTest {
   private final HostedOptions options =
       HostedOptions.NONE
           .plusServices(List.of("kvs"))
-          .withJvm(List.of("-Xmx1g", "-Xss4m"))
+          .withJvm(List.of("-Xmx1g", "-Duser.timezone=UTC"))
           .withSettings(Map.of("cluster.name", "\"lab\"", "node.port", "7100"));
   private final HostInventory lost =
       new HostInventory("me", hosts("ada=10.0.0.1,bo=fd00::2,cy=10.0.0.3"), 4, false, options);
+
+  /** The options for the locale with which the nodes were started. */
+  private String locale = "";
 
   private static List<SshHost> hosts(String list) {
     return Stream.of(list.split(",", -1)).map(SshHost::parse).toList();
   }
 
-  private static HostFacts node(String arguments, HostInventory inventory, int time) {
+  private HostFacts node(String arguments, HostInventory inventory, int time) {
     String settings = new HostedSettings(inventory.options()).fileOf(inventory);
     return new HostFacts(
         Map.of(
@@ -38,7 +42,8 @@ final class ProfileRecoveryTest {
             "arguments",
             arguments,
             "jvm",
-            "-Dcusinart.kvs.host=10.0.0.1 -XX:MaxRAMPercentage=30 -Xmx1g -Xss4m",
+            "-Dcusinart.kvs.host=10.0.0.1 -XX:MaxRAMPercentage=30 %s-Xmx1g -Duser.timezone=UTC"
+                .formatted(locale),
             "settings",
             Base64.getEncoder().encodeToString(settings.getBytes(UTF_8)),
             "configured",
@@ -65,6 +70,13 @@ final class ProfileRecoveryTest {
     assertThat(rebuilt.options().jvm()).isEqualTo(options.jvm());
     assertThat(new HostedSettings(rebuilt.options()).fileOf(rebuilt))
         .isEqualTo(new HostedSettings(options).fileOf(lost));
+  }
+
+  @Test
+  void zoneAndLocaleThatUpHasChosenAreNotTakenForOptionsOfTheUser() {
+    locale = String.join(" ", UserLocale.ofThisJvm().jvmOptions(options.jvm())) + " ";
+
+    assertThat(rebuild("ada,bo,cy").options().jvm()).isEqualTo(options.jvm());
   }
 
   @Test
