@@ -7,6 +7,7 @@ import io.cusinart.cli.options.CommandJvm;
 import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.internal.code.BuildClassLoader;
+import io.cusinart.core.internal.code.BuildEnvironment;
 import io.cusinart.core.internal.isolation.ChildJvms;
 import io.cusinart.core.internal.programs.ClientSupport;
 import io.cusinart.core.program.ProgramEnvironment;
@@ -143,6 +144,7 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
         properties,
         shipped.map(ChildCommandLine::pathsOf).orElse(List.of()),
         shipped.map(BuildClassLoader::serviceTypes).orElse(Set.of()),
+        shipped.map(each -> BuildEnvironment.of(each).passed()).orElse(ProgramEnvironment.EMPTY),
         environment);
   }
 

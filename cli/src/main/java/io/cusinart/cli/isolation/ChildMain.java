@@ -75,7 +75,10 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
             ? Optional.empty()
             : Optional.of(
                 LoadedBuild.open(
-                    setup.jars().stream().map(Path::of).toList(), setup.serviceTypes(), own));
+                    setup.jars().stream().map(Path::of).toList(),
+                    setup.serviceTypes(),
+                    setup.buildEnvironment(),
+                    own));
     Stream.concat(Stream.of(own), build.map(each -> each.codecs().values()).stream())
         .forEach(codec -> codec.useStore(services.storeOf(codec)));
     this.pools =

@@ -16,6 +16,7 @@ sealed interface ChildMessage {
    *
    * @param config the settings that the child takes from its worker
    * @param jars the shipped build; empty if the tasks use the worker's own classes
+   * @param buildEnvironment the values that the program has sent with that build
    */
   record Setup(
       String node,
@@ -23,6 +24,7 @@ sealed interface ChildMessage {
       Map<String, String> systemProperties,
       List<String> jars,
       Set<String> serviceTypes,
+      ProgramEnvironment buildEnvironment,
       ProgramEnvironment environment)
       implements ChildMessage {}
 

@@ -8,6 +8,9 @@ import java.util.Optional;
  * The environment variables and system properties that a program passes to its tasks, with {@code
  * submit --env} and {@code submit -D}. Other names have the values of the worker. Immutable.
  *
+ * <p>Shipped code gets these values from {@link System}. This class is for tasks that run with the
+ * worker's own classes.
+ *
  * @param variables the environment variables of the program, by name
  * @param properties the system properties of the program, by name
  */

@@ -37,9 +37,6 @@ final class LambdaSerializer extends Serializer<Object> {
   private static final Set<String> JDK_INTERFACES =
       Set.of("java/lang/Runnable", "java/util/concurrent/Callable", "java/util/Comparator");
 
-  /** The class to which a worker redirects shipped code's references to exit and halt. */
-  private static final String REDIRECTED = "io/cusinart/core/internal/code/ProgramCalls";
-
   private final ObjectPath path;
   private final WireClasses classes;
   private final ClassPolicy policy;
@@ -96,19 +93,11 @@ final class LambdaSerializer extends Serializer<Object> {
 
   /** Writes the method as the compiler has named it, because its class recognizes no other. */
   private static void writeImplementation(Output output, SerializedLambda form) {
-    int kind = form.getImplMethodKind();
-    String owner = form.getImplClass();
-    String signature = form.getImplMethodSignature();
-    if (owner.equals(REDIRECTED)) {
-      boolean isStatic = signature.equals("(I)V");
-      kind = isStatic ? MethodHandleInfo.REF_invokeStatic : MethodHandleInfo.REF_invokeVirtual;
-      owner = isStatic ? "java/lang/System" : "java/lang/Runtime";
-      signature = "(I)V";
-    }
-    output.writeVarInt(kind, true);
-    output.writeString(owner);
-    output.writeString(form.getImplMethodName());
-    output.writeString(signature);
+    var method = CompiledMethod.of(form);
+    output.writeVarInt(method.kind(), true);
+    output.writeString(method.owner());
+    output.writeString(method.name());
+    output.writeString(method.signature());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.cusinart.core.internal.code;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.TaskRefusedException;
 import io.cusinart.core.execution.TaskScopes;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
@@ -53,6 +54,7 @@ public final class BuildLoader {
   private final CodeStore store;
   private final LoadedBuilds builds = new LoadedBuilds();
   private final BuildRemains remains = new BuildRemains(builds);
+  private final WorkerProperties properties = new WorkerProperties();
 
   /** Completes for each build when it is unloaded, or some time after its program has ended. */
   private final Map<LoadedBuild, CompletableFuture<Boolean>> unloads = new ConcurrentHashMap<>();
@@ -86,7 +88,11 @@ public final class BuildLoader {
   }
 
   /** Returns a program's build with these files, after fetching the missing ones. Blocks. */
-  LoadedBuild load(CodeMessage.FileList list, CodeStore.Source source, PeerId program) {
+  LoadedBuild load(
+      CodeMessage.FileList list,
+      CodeStore.Source source,
+      PeerId program,
+      ProgramEnvironment passed) {
     List<CodeFile> files = list.files();
     String id = CodeFile.idOf(files);
     Optional<LoadedBuild> present = builds.find(program.incarnation(), id);
@@ -109,7 +115,7 @@ public final class BuildLoader {
               program.incarnation(),
               id,
               () -> {
-                LoadedBuild made = create(files, paths, program);
+                LoadedBuild made = create(files, paths, program, passed);
                 created.set(true);
                 return made;
               });
@@ -129,12 +135,16 @@ public final class BuildLoader {
     return build;
   }
 
-  private LoadedBuild create(List<CodeFile> files, List<Path> paths, PeerId program) {
+  private LoadedBuild create(
+      List<CodeFile> files, List<Path> paths, PeerId program, ProgramEnvironment passed) {
     ShippedClassLoader loader;
     try {
       loader =
           new ShippedClassLoader(
-              paths, worker.loader(), ServiceTypes.namesOf(worker.services().get()));
+              paths,
+              worker.loader(),
+              ServiceTypes.namesOf(worker.services().get()),
+              new BuildEnvironment(passed, properties));
     } catch (IOException failed) {
       throw new TaskRefusedException("a jar of the build cannot be opened: " + failed.getMessage());
     }

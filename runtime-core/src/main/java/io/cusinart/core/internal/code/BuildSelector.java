@@ -5,6 +5,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.security.AuditLog;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.services.KernelServices;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
  * The worker's side of code shipping: selects the classes for the tasks of each client, by one
@@ -40,6 +42,7 @@ public final class BuildSelector {
    * The collaborators of a selector.
    *
    * @param identities returns the identity of a client in a protocol, once it has answered a call
+   * @param environments asks a program for the values that it passes to its tasks; blocks
    */
   public record Parts(
       KernelServices kernel,
@@ -47,7 +50,8 @@ public final class BuildSelector {
       BuildLoader loader,
       boolean tls,
       Function<PeerId, Optional<PeerIdentity>> identities,
-      AuditLog audit) {}
+      AuditLog audit,
+      LongFunction<ProgramEnvironment> environments) {}
 
   private record Key(long program, long stamp) {}
 

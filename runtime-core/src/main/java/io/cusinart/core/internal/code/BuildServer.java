@@ -1,6 +1,7 @@
 package io.cusinart.core.internal.code;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.PeerClient;
@@ -22,6 +23,10 @@ public final class BuildServer {
   private static final long COMPARISON_SECONDS = 10;
 
   private final CodeSettings settings;
+
+  /** Is read once, so that all workers get the same values whenever they ask. */
+  private final ProgramEnvironment environment;
+
   private final PeerClient<CodeMessage, CodeMessage> workers;
   private final AtomicBoolean warned = new AtomicBoolean();
   private final UploadProgress progress = new UploadProgress();
@@ -35,6 +40,7 @@ public final class BuildServer {
   /** Starts to serve the build on a class path. */
   public BuildServer(KernelServices kernel, CodeSettings settings, ClassPath classPath) {
     this.settings = settings;
+    this.environment = settings.readEnvironment();
     this.membership = kernel.membership();
     this.build = new LocalBuild(classPath, settings.maxBuildBytes(), true);
     this.workers =
@@ -92,7 +98,8 @@ public final class BuildServer {
           new CodeMessage.FileList(
               buildOf(stamp).files(known == null ? Map.of() : known),
               relayFor(from),
-              buildOf(stamp).checksumsByHash());
+              buildOf(stamp).checksumsByHash(),
+              environment);
       case CodeMessage.Read(long stamp, String hash, long offset) ->
           new CodeMessage.Chunk(read(buildOf(stamp), hash, offset));
       case CodeMessage.NotShipped notice -> warnOnce(from, notice);

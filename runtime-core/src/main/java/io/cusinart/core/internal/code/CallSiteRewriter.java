@@ -3,6 +3,7 @@ package io.cusinart.core.internal.code;
 import static java.lang.constant.ConstantDescs.CD_Object;
 import static java.lang.constant.ConstantDescs.CD_String;
 import static java.lang.constant.ConstantDescs.CD_void;
+import static java.lang.constant.ConstantDescs.INIT_NAME;
 import static java.lang.constant.ConstantDescs.MTD_void;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -41,7 +42,8 @@ import java.util.Set;
  * Makes a class of a shipped build call {@link ProgramCalls} wherever it uses a method of the JDK
  * that ends the JVM, or whose effect lasts until then. The JDK offers no other way to tell which of
  * several programs in one JVM a process, a temporary file or a shutdown hook belongs to. Calls that
- * would configure the node's Logback are changed too, see {@link BuildLogging}. Stateless.
+ * would configure the node's Logback are changed too, see {@link BuildLogging}, and so are those
+ * that use properties and variables, see {@link EnvironmentCalls}. Stateless.
  */
 final class CallSiteRewriter {
 
@@ -52,6 +54,12 @@ final class CallSiteRewriter {
     REDIRECT,
     /** Like {@link #REDIRECT}, but also in method references. */
     REDIRECT_ALL,
+    /** Like {@link #REDIRECT_ALL}, but to {@link EnvironmentCalls}. */
+    REDIRECT_TO_ENVIRONMENT,
+    /** Redirects the call to {@link EnvironmentCalls}, and tracks its result. */
+    EXEC,
+    /** Passes the new object to {@link EnvironmentCalls#addVariables}. For one argument. */
+    ADD_VARIABLES,
     /** Passes the argument through {@link ProgramCalls#nativeLibrary}. */
     MAP_LIBRARY,
     /**
@@ -71,7 +79,21 @@ final class CallSiteRewriter {
       List.of(
           new Rule(
               "java/lang/ProcessBuilder", Set.of("start", "startPipeline"), Change.TRACK_RESULT),
-          new Rule("java/lang/Runtime", Set.of("exec"), Change.TRACK_RESULT),
+          new Rule("java/lang/ProcessBuilder", Set.of(INIT_NAME), Change.ADD_VARIABLES),
+          new Rule("java/lang/Runtime", Set.of("exec"), Change.EXEC),
+          new Rule(
+              "java/lang/System",
+              Set.of(
+                  "getProperty",
+                  "setProperty",
+                  "clearProperty",
+                  "getProperties",
+                  "setProperties",
+                  "getenv"),
+              Change.REDIRECT_TO_ENVIRONMENT),
+          new Rule("java/lang/Boolean", Set.of("getBoolean"), Change.REDIRECT_TO_ENVIRONMENT),
+          new Rule("java/lang/Integer", Set.of("getInteger"), Change.REDIRECT_TO_ENVIRONMENT),
+          new Rule("java/lang/Long", Set.of("getLong"), Change.REDIRECT_TO_ENVIRONMENT),
           new Rule("java/io/File", Set.of("createTempFile"), Change.TRACK_RESULT),
           new Rule(
               "java/nio/file/Files",
@@ -120,6 +142,7 @@ final class CallSiteRewriter {
               Change.MAP_LOGGING_RECEIVER));
 
   private static final ClassDesc CALLS = ClassDesc.of(ProgramCalls.class.getName());
+  private static final ClassDesc ENVIRONMENT = ClassDesc.of(EnvironmentCalls.class.getName());
 
   private CallSiteRewriter() {}
 
@@ -190,8 +213,29 @@ final class CallSiteRewriter {
   }
 
   private static boolean isChangedReference(LoadableConstantEntry constant) {
-    return constant instanceof MethodHandleEntry handle
-        && changeOf(handle.reference()).equals(Optional.of(Change.REDIRECT_ALL));
+    return replacementOf(constant).isPresent();
+  }
+
+  /** Returns the method that a reference is redirected to. */
+  private static Optional<ConstantDesc> replacementOf(LoadableConstantEntry constant) {
+    if (!(constant instanceof MethodHandleEntry handle)) {
+      return Optional.empty();
+    }
+    String name = handle.reference().name().stringValue();
+    return changeOf(handle.reference())
+        .map(change ->
+            switch (change) {
+              case REDIRECT_ALL -> staticMethod(CALLS, name, handle);
+              case REDIRECT_TO_ENVIRONMENT, EXEC -> staticMethod(ENVIRONMENT, name, handle);
+              case ADD_VARIABLES -> staticMethod(ENVIRONMENT, "newProcessBuilder", handle);
+              default -> null;
+            });
+  }
+
+  private static ConstantDesc staticMethod(
+      ClassDesc owner, String name, MethodHandleEntry replaced) {
+    return MethodHandleDesc.ofMethod(
+        DirectMethodHandleDesc.Kind.STATIC, owner, name, replaced.asSymbol().invocationType());
   }
 
   private static Optional<Change> changeOf(MemberRefEntry call) {
@@ -239,17 +283,18 @@ final class CallSiteRewriter {
   private static void rewriteElement(CodeBuilder code, CodeElement element) {
     if (element instanceof InvokeInstruction call && isChangedCall(call)) {
       switch (changeOf(call.method()).orElseThrow()) {
-        case TRACK_RESULT ->
-            code.with(call)
-                .dup()
-                .invokestatic(CALLS, "track", MethodTypeDesc.of(CD_void, CD_Object));
-        case REDIRECT, REDIRECT_ALL ->
-            code.invokestatic(
-                CALLS,
-                call.name().stringValue(),
-                call.opcode() == Opcode.INVOKESTATIC
-                    ? call.typeSymbol()
-                    : call.typeSymbol().insertParameterTypes(0, call.owner().asSymbol()));
+        case TRACK_RESULT -> trackResult(code.with(call));
+        case REDIRECT, REDIRECT_ALL -> redirect(code, call, CALLS);
+        case REDIRECT_TO_ENVIRONMENT -> redirect(code, call, ENVIRONMENT);
+        case EXEC -> trackResult(redirect(code, call, ENVIRONMENT));
+        case ADD_VARIABLES ->
+            code.dup2()
+                .with(call)
+                .pop()
+                .invokestatic(
+                    ENVIRONMENT,
+                    "addVariables",
+                    MethodTypeDesc.of(CD_void, call.owner().asSymbol()));
         case MAP_LIBRARY ->
             code.invokestatic(CALLS, "nativeLibrary", MethodTypeDesc.of(CD_String, CD_String))
                 .with(call);
@@ -271,7 +316,7 @@ final class CallSiteRewriter {
               site.name().stringValue(),
               site.typeSymbol(),
               argumentsOf(site).stream()
-                  .map(CallSiteRewriter::rewriteArgument)
+                  .map(each -> replacementOf(each).orElseGet(each::constantValue))
                   .toArray(ConstantDesc[]::new)));
     } else {
       code.with(element);
@@ -283,11 +328,16 @@ final class CallSiteRewriter {
         .checkcast(type);
   }
 
-  private static ConstantDesc rewriteArgument(LoadableConstantEntry constant) {
-    return isChangedReference(constant)
-            && constant.constantValue() instanceof DirectMethodHandleDesc method
-        ? MethodHandleDesc.ofMethod(
-            DirectMethodHandleDesc.Kind.STATIC, CALLS, method.methodName(), method.invocationType())
-        : constant.constantValue();
+  private static void trackResult(CodeBuilder code) {
+    code.dup().invokestatic(CALLS, "track", MethodTypeDesc.of(CD_void, CD_Object));
+  }
+
+  private static CodeBuilder redirect(CodeBuilder code, InvokeInstruction call, ClassDesc target) {
+    return code.invokestatic(
+        target,
+        call.name().stringValue(),
+        call.opcode() == Opcode.INVOKESTATIC
+            ? call.typeSymbol()
+            : call.typeSymbol().insertParameterTypes(0, call.owner().asSymbol()));
   }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.core.internal.code;
 
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.RecordCodec;
 import java.time.Duration;
@@ -54,8 +55,13 @@ sealed interface CodeMessage {
    * @param relay the incarnation of the worker from which the others read large files; 0 for none
    * @param checksums the {@link CodeFile#checksumOf} of the jars that the client has hashed, by
    *     hash; null from an earlier release
+   * @param environment the values that the build's classes are to see; null from an earlier release
    */
-  record FileList(List<CodeFile> files, long relay, @Nullable Map<String, String> checksums)
+  record FileList(
+      List<CodeFile> files,
+      long relay,
+      @Nullable Map<String, String> checksums,
+      @Nullable ProgramEnvironment environment)
       implements CodeMessage {}
 
   /** Asks a client, or the relay of its build, for a {@link Chunk} of a file. */

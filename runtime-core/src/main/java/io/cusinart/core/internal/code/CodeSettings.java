@@ -1,7 +1,13 @@
 package io.cusinart.core.internal.code;
 
 import com.typesafe.config.Config;
+import io.cusinart.core.program.ProgramEnvironment;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings {@code cusinart.code}. Immutable.
@@ -54,5 +60,21 @@ public record CodeSettings(
         config.getBoolean(TASK_OUTPUT),
         config.getStringList(VARIABLES),
         config.getStringList(PROPERTIES));
+  }
+
+  /** Returns the present values of the variables and properties that a client passes. */
+  public ProgramEnvironment readEnvironment() {
+    return new ProgramEnvironment(
+        valuesOf(variables, System::getenv), valuesOf(properties, System::getProperty));
+  }
+
+  private static Map<String, String> valuesOf(
+      List<String> names, Function<String, @Nullable String> lookup) {
+    var values = new HashMap<String, String>();
+    for (String name : names) {
+      Optional.ofNullable(name.isEmpty() ? null : lookup.apply(name))
+          .ifPresent(value -> values.put(name, value));
+    }
+    return values;
   }
 }

@@ -4,6 +4,7 @@ import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.internal.context.BuildPropagators;
 import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.program.PerWorker;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;
 import java.io.IOException;
@@ -70,10 +71,17 @@ public final class LoadedBuild implements TaskScope.Build {
    *
    * @param own the codec for the classes of the runtime
    * @param serviceTypes see {@link BuildClassLoader#serviceTypes}
+   * @param passed the values that the program has sent with its build
    */
-  public static LoadedBuild open(List<Path> jars, Set<String> serviceTypes, UserObjectCodec own)
+  public static LoadedBuild open(
+      List<Path> jars, Set<String> serviceTypes, ProgramEnvironment passed, UserObjectCodec own)
       throws IOException {
-    var loader = new ShippedClassLoader(jars, LoadedBuild.class.getClassLoader(), serviceTypes);
+    var loader =
+        new ShippedClassLoader(
+            jars,
+            LoadedBuild.class.getClassLoader(),
+            serviceTypes,
+            new BuildEnvironment(passed, new WorkerProperties()));
     JdkRegistries.register(loader);
     return new LoadedBuild(
         0, List.of(), loader, new TaskCodecs(own.forLoader(loader)), System::nanoTime);

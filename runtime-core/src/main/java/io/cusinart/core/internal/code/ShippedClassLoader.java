@@ -29,11 +29,14 @@ final class ShippedClassLoader extends BuildClassLoader {
   private final List<Jar> jars = new ArrayList<>();
   private final ProgramResources resources = new ProgramResources();
   private final BuildLogging logging = new BuildLogging();
+  private final BuildEnvironment environment;
 
   /** Opens the jars of a build. */
-  ShippedClassLoader(List<Path> files, ClassLoader node, Set<String> serviceTypes)
+  ShippedClassLoader(
+      List<Path> files, ClassLoader node, Set<String> serviceTypes, BuildEnvironment environment)
       throws IOException {
     super(files, node, serviceTypes);
+    this.environment = environment;
     URL[] urls = urlsOf(files);
     try {
       for (int i = 0; i < urls.length; i++) {
@@ -55,6 +58,10 @@ final class ShippedClassLoader extends BuildClassLoader {
     return logging;
   }
 
+  BuildEnvironment environment() {
+    return environment;
+  }
+
   /** Tests if code of this build has used a class, which may be one of the JDK. */
   boolean hasUsed(String className) {
     return findLoadedClass(className) != null;
@@ -66,6 +73,17 @@ final class ShippedClassLoader extends BuildClassLoader {
       JdkRegistries.initializeImageIo(node());
     }
     return super.loadClass(name, resolve);
+  }
+
+  @Override
+  protected Class<?> findClass(String name) throws ClassNotFoundException {
+    try {
+      return name.equals(EnvironmentCalls.class.getName())
+          ? defineCopyOf(EnvironmentCalls.class)
+          : super.findClass(name);
+    } catch (IOException failed) {
+      throw new ClassNotFoundException(name, failed);
+    }
   }
 
   @Override
@@ -102,7 +120,7 @@ final class ShippedClassLoader extends BuildClassLoader {
         name, bytes, 0, bytes.length, new CodeSource(jar.url(), entry.getCodeSigners()));
   }
 
-  /** Defines a copy of a class of the runtime, for methods that check their caller's loader. */
+  /** Defines a copy of a class of the runtime, for code that depends on its loader. */
   Class<?> defineCopyOf(Class<?> type) throws IOException {
     try (InputStream in = type.getResourceAsStream(type.getSimpleName() + ".class")) {
       if (in == null) {

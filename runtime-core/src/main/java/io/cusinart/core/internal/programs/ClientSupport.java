@@ -8,6 +8,7 @@ import io.cusinart.core.internal.code.ClassPath;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.internal.code.UnshippedClasses;
 import io.cusinart.core.internal.debug.OutputPrinter;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
@@ -15,16 +16,10 @@ import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.shared.SharedValues;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The services of a client for the workers that run its tasks. Thread-safe. */
 public final class ClientSupport {
@@ -76,20 +71,9 @@ public final class ClientSupport {
     if (!(request instanceof ProgramMessage.GetEnvironment)) {
       throw new RuntimeFailure.Invalid("a client does not answer this request");
     }
+    ProgramEnvironment environment = settings.readEnvironment();
     return CompletableFuture.completedStage(
-        new ProgramMessage.Environment(
-            valuesOf(settings.variables(), System::getenv),
-            valuesOf(settings.properties(), System::getProperty)));
-  }
-
-  private static Map<String, String> valuesOf(
-      List<String> names, Function<String, @Nullable String> lookup) {
-    var values = new HashMap<String, String>();
-    for (String name : names) {
-      Optional.ofNullable(name.isEmpty() ? null : lookup.apply(name))
-          .ifPresent(value -> values.put(name, value));
-    }
-    return values;
+        new ProgramMessage.Environment(environment.variables(), environment.properties()));
   }
 
   /**

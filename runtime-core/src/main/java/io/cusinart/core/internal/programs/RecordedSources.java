@@ -3,6 +3,8 @@ package io.cusinart.core.internal.programs;
 import io.cusinart.core.execution.TaskSnapshot;
 import io.cusinart.core.internal.blocks.BlockService;
 import io.cusinart.core.internal.blocks.PinnedPart;
+import io.cusinart.core.internal.code.BuildEnvironment;
+import io.cusinart.core.internal.code.LoadedBuild;
 import io.cusinart.core.internal.debug.TaskRecorder;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.serialization.Payload;
@@ -43,7 +45,9 @@ record RecordedSources(KernelServices kernel, SharedValues shared, ProgramLifecy
 
   @Override
   public ProgramEnvironment environmentOf(TaskSnapshot task) {
-    return programs.fetchedEnvironmentOf(programOf(task));
+    return task.build() instanceof LoadedBuild build
+        ? BuildEnvironment.of(build.loader()).passed()
+        : programs.fetchedEnvironmentOf(programOf(task));
   }
 
   private static long programOf(TaskSnapshot task) {

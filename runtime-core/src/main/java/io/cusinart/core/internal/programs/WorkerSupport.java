@@ -78,6 +78,8 @@ public final class WorkerSupport implements TaskScopes {
     this.worker = worker;
     this.failures = kernel.service(FailureReporter.class);
     this.builds = new BuildLoader(worker, settings, classPath);
+    this.actors = new ActorHost(kernel.membership(), worker.codec(), kernel.maxHeapBytes());
+    this.programs = new ProgramLifecycle(kernel, this::endProgram);
     this.selector =
         new BuildSelector(
             new BuildSelector.Parts(
@@ -86,10 +88,9 @@ public final class WorkerSupport implements TaskScopes {
                 builds,
                 identities.isPresent(),
                 identities.orElse(_ -> Optional.empty()),
-                new AuditLog()),
+                new AuditLog(),
+                programs::environmentOf),
             classPath);
-    this.actors = new ActorHost(kernel.membership(), worker.codec(), kernel.maxHeapBytes());
-    this.programs = new ProgramLifecycle(kernel, this::endProgram);
     this.outputs = new OutputSenders(kernel);
     this.recorder =
         new TaskRecorder(

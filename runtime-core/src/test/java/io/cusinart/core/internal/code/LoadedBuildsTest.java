@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.settings.SerializationSettings;
@@ -29,7 +30,12 @@ final class LoadedBuildsTest {
 
   private LoadedBuild create(int program) {
     try {
-      var loader = new ShippedClassLoader(List.of(), getClass().getClassLoader(), Set.of());
+      var loader =
+          new ShippedClassLoader(
+              List.of(),
+              getClass().getClassLoader(),
+              Set.of(),
+              new BuildEnvironment(ProgramEnvironment.EMPTY, new WorkerProperties()));
       var codec = UserObjectCodec.create(new SerializationSettings(List.of(), 64, 1_024), loader);
       return new LoadedBuild(program, FILES, loader, new TaskCodecs(codec), nanos::get);
     } catch (IOException failed) {

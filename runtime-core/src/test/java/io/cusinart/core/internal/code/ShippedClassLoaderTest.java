@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.LogRecorder;
+import io.cusinart.core.program.ProgramEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ final class ShippedClassLoaderTest {
   @RegisterExtension final LogRecorder log = new LogRecorder("app.shipped");
 
   /** Compiles a jar with a class that has this body, and with files given as NAME=CONTENT. */
-  private static Path jar(Path parent, String body, String... files) throws IOException {
+  static Path jar(Path parent, String body, String... files) throws IOException {
     Path folder = Files.createTempDirectory(parent, "classes");
     Path source = Files.writeString(folder.resolve("App.java"), SOURCE.replace("BODY", body));
     assertThat(
@@ -71,10 +72,14 @@ final class ShippedClassLoaderTest {
   }
 
   private static ShippedClassLoader load(Path jar) throws IOException {
-    return new ShippedClassLoader(List.of(jar), ClassLoader.getSystemClassLoader(), Set.of());
+    return new ShippedClassLoader(
+        List.of(jar),
+        ClassLoader.getSystemClassLoader(),
+        Set.of(),
+        new BuildEnvironment(ProgramEnvironment.EMPTY, new WorkerProperties()));
   }
 
-  private static Callable<?> appOf(ClassLoader loader) throws ReflectiveOperationException {
+  static Callable<?> appOf(ClassLoader loader) throws ReflectiveOperationException {
     return (Callable<?>) loader.loadClass("app.App").getConstructor().newInstance();
   }
 
