@@ -1,3 +1,4 @@
+import com.typesafe.config.*;
 import io.cusinart.api.*;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.program.PerWorker;
@@ -11,6 +12,8 @@ static class Rates {
 }
 
 interface Starter extends Function<List<String>, ProcessBuilder>, Serializable {}
+
+interface Settings extends Supplier<Config>, Serializable {}
 
 interface Launcher extends Serializable {
   Process launch(Runtime runtime, String[] command) throws IOException;
@@ -28,6 +31,7 @@ static String place() {
 static String passReferences(ExecutionEngine engine) {
   Dataset.Mapper<String, Integer> vat = Integer::getInteger;
   Dataset.Mapper<String, String> region = System::getenv;
+  Settings settings = ConfigFactory::load;
   Starter starter = ProcessBuilder::new;
   Launcher launcher = Runtime::exec;
   return engine.submit((String name, TaskContext _) -> {
@@ -36,7 +40,8 @@ static String passReferences(ExecutionEngine engine) {
     regions.add(region.apply(name));
     regions.add(starter.apply(List.of()).environment().get(name));
     regions.add(child.inputReader().readLine());
-    return vat.apply("shop.vat") + " " + String.join(",", regions);
+    regions.add(ConfigFactory.systemEnvironment().getString(name));
+    return Math.min(vat.apply("shop.vat"), settings.get().getInt("shop.vat")) + " " + String.join(",", regions);
   }, "SHOP_REGION").join();
 }
 

@@ -14,15 +14,20 @@ record CompiledMethod(int kind, String owner, String name, String signature) {
 
   private static final String PROGRAM_CALLS = "io/cusinart/core/internal/code/ProgramCalls";
   private static final String ENVIRONMENT_CALLS = "io/cusinart/core/internal/code/EnvironmentCalls";
+  private static final String CONFIG_CALLS = "io/cusinart/core/internal/code/ConfigCalls";
   private static final String RUNTIME_RECEIVER = "(Ljava/lang/Runtime;";
 
   static CompiledMethod of(SerializedLambda form) {
     String owner = form.getImplClass();
     String name = form.getImplMethodName();
     String signature = form.getImplMethodSignature();
-    return owner.equals(PROGRAM_CALLS) || owner.equals(ENVIRONMENT_CALLS)
-        ? replacedBy(name, signature)
-        : new CompiledMethod(form.getImplMethodKind(), owner, name, signature);
+    return switch (owner) {
+      case PROGRAM_CALLS, ENVIRONMENT_CALLS -> replacedBy(name, signature);
+      case CONFIG_CALLS ->
+          new CompiledMethod(
+              REF_invokeStatic, "com/typesafe/config/ConfigFactory", name, signature);
+      default -> new CompiledMethod(form.getImplMethodKind(), owner, name, signature);
+    };
   }
 
   private static CompiledMethod replacedBy(String name, String signature) {

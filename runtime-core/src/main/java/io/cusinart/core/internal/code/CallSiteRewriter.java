@@ -34,6 +34,7 @@ import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.constant.DynamicCallSiteDesc;
 import java.lang.constant.MethodHandleDesc;
 import java.lang.constant.MethodTypeDesc;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +57,8 @@ final class CallSiteRewriter {
     REDIRECT_ALL,
     /** Like {@link #REDIRECT_ALL}, but to {@link EnvironmentCalls}. */
     REDIRECT_TO_ENVIRONMENT,
+    /** Redirects calls to {@link ConfigCalls}, and references to methods without parameters. */
+    REDIRECT_TO_CONFIG,
     /** Redirects the call to {@link EnvironmentCalls}, and tracks its result. */
     EXEC,
     /** Passes the new object to {@link EnvironmentCalls#addVariables}. For one argument. */
@@ -94,6 +97,16 @@ final class CallSiteRewriter {
           new Rule("java/lang/Boolean", Set.of("getBoolean"), Change.REDIRECT_TO_ENVIRONMENT),
           new Rule("java/lang/Integer", Set.of("getInteger"), Change.REDIRECT_TO_ENVIRONMENT),
           new Rule("java/lang/Long", Set.of("getLong"), Change.REDIRECT_TO_ENVIRONMENT),
+          new Rule(
+              "com/typesafe/config/ConfigFactory",
+              Set.of(
+                  "load",
+                  "defaultOverrides",
+                  "systemProperties",
+                  "systemEnvironment",
+                  "invalidateCaches"),
+              Change.REDIRECT_TO_CONFIG),
+          new Rule("com/typesafe/config/Config", Set.of("resolve"), Change.REDIRECT_TO_CONFIG),
           new Rule("java/io/File", Set.of("createTempFile"), Change.TRACK_RESULT),
           new Rule(
               "java/nio/file/Files",
@@ -143,6 +156,7 @@ final class CallSiteRewriter {
 
   private static final ClassDesc CALLS = ClassDesc.of(ProgramCalls.class.getName());
   private static final ClassDesc ENVIRONMENT = ClassDesc.of(EnvironmentCalls.class.getName());
+  private static final ClassDesc CONFIG = ClassDesc.of(ConfigCalls.class.getName());
 
   private CallSiteRewriter() {}
 
@@ -228,6 +242,10 @@ final class CallSiteRewriter {
               case REDIRECT_ALL -> staticMethod(CALLS, name, handle);
               case REDIRECT_TO_ENVIRONMENT, EXEC -> staticMethod(ENVIRONMENT, name, handle);
               case ADD_VARIABLES -> staticMethod(ENVIRONMENT, "newProcessBuilder", handle);
+              case REDIRECT_TO_CONFIG ->
+                  handle.asSymbol().invocationType().parameterCount() == 0
+                      ? staticMethod(CONFIG, name, handle)
+                      : null;
               default -> null;
             });
   }
@@ -286,6 +304,14 @@ final class CallSiteRewriter {
         case TRACK_RESULT -> trackResult(code.with(call));
         case REDIRECT, REDIRECT_ALL -> redirect(code, call, CALLS);
         case REDIRECT_TO_ENVIRONMENT -> redirect(code, call, ENVIRONMENT);
+        case REDIRECT_TO_CONFIG -> {
+          int count = staticTypeOf(call).parameterCount();
+          code.invokestatic(
+              CONFIG,
+              call.name().stringValue(),
+              MethodTypeDesc.of(
+                  call.typeSymbol().returnType(), Collections.nCopies(count, CD_Object)));
+        }
         case EXEC -> trackResult(redirect(code, call, ENVIRONMENT));
         case ADD_VARIABLES ->
             code.dup2()
@@ -333,11 +359,12 @@ final class CallSiteRewriter {
   }
 
   private static CodeBuilder redirect(CodeBuilder code, InvokeInstruction call, ClassDesc target) {
-    return code.invokestatic(
-        target,
-        call.name().stringValue(),
-        call.opcode() == Opcode.INVOKESTATIC
-            ? call.typeSymbol()
-            : call.typeSymbol().insertParameterTypes(0, call.owner().asSymbol()));
+    return code.invokestatic(target, call.name().stringValue(), staticTypeOf(call));
+  }
+
+  private static MethodTypeDesc staticTypeOf(InvokeInstruction call) {
+    return call.opcode() == Opcode.INVOKESTATIC
+        ? call.typeSymbol()
+        : call.typeSymbol().insertParameterTypes(0, call.owner().asSymbol());
   }
 }

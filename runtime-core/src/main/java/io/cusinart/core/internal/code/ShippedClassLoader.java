@@ -78,9 +78,12 @@ final class ShippedClassLoader extends BuildClassLoader {
   @Override
   protected Class<?> findClass(String name) throws ClassNotFoundException {
     try {
-      return name.equals(EnvironmentCalls.class.getName())
-          ? defineCopyOf(EnvironmentCalls.class)
-          : super.findClass(name);
+      for (Class<?> copied : List.of(EnvironmentCalls.class, ConfigCalls.class)) {
+        if (name.equals(copied.getName())) {
+          return defineCopyOf(copied);
+        }
+      }
+      return super.findClass(name);
     } catch (IOException failed) {
       throw new ClassNotFoundException(name, failed);
     }

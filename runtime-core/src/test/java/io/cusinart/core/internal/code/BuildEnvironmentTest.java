@@ -2,6 +2,7 @@ package io.cusinart.core.internal.code;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.program.ProgramEnvironment;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -22,6 +23,11 @@ final class BuildEnvironmentTest {
           Map.of("SHOP_REGION", "eu"),
           Map.of("shop.vat", "19", "shop.mask", "0x10", "shop.open", "TRUE"));
 
+  private static final String[] FILES = {
+    "application.conf=shop { vat = 0, region = none, region = ${?SHOP_REGION}, rate = ${shop.vat} }",
+    "sale.conf=shop.rate = 5"
+  };
+
   private final WorkerProperties worker = new WorkerProperties();
   private final Path directory;
 
@@ -35,7 +41,7 @@ final class BuildEnvironmentTest {
     String body = "%s return java.util.Arrays.asList(%s);".formatted(statements, expressions);
     try (var build =
         new ShippedClassLoader(
-            List.of(ShippedClassLoaderTest.jar(directory, body)),
+            List.of(ShippedClassLoaderTest.jar(directory, body, FILES)),
             ClassLoader.getSystemClassLoader(),
             Set.of(),
             new BuildEnvironment(passed, worker))) {
@@ -162,6 +168,38 @@ final class BuildEnvironmentTest {
     } finally {
       System.clearProperty(name);
     }
+  }
+
+  @Test
+  void typesafeConfigUsesTheValuesOfTheProgram() throws Exception {
+    String statements =
+        """
+        ClassLoader own = getClass().getClassLoader();
+        var loaded = ConfigFactory.load(own);
+        boolean isCached = loaded == ConfigFactory.load(own);
+        var text = ConfigFactory.parseString("a = ${?SHOP_REGION}");
+        System.setProperty("config.resource", "sale.conf");
+        ConfigFactory.invalidateCaches();
+        """;
+    String reads =
+        """
+        loaded.getInt("shop.rate"), loaded.getString("shop.region"), isCached,
+        loaded.getString("java.version"), ConfigFactory.load(own).getInt("shop.rate"),
+        ConfigFactory.load(own, "sale").getInt("shop.vat"), ConfigFactory.load(text).getString("a"),
+        text.resolve().getString("a"),
+        text.resolve(com.typesafe.config.ConfigResolveOptions.noSystem()).hasPath("a"),
+        ConfigFactory.systemEnvironment().getString("SHOP_REGION"),
+        java.util.stream.Stream.generate(ConfigFactory::systemProperties).findFirst().get().getInt("shop.vat")
+        """;
+    String factory = ConfigFactory.class.getName();
+    String version = System.getProperty("java.version");
+
+    assertThat(
+            run(
+                SHOP,
+                statements.replace("ConfigFactory", factory),
+                reads.replace("ConfigFactory", factory)))
+        .isEqualTo(List.of(19, "eu", true, version, 5, 19, "eu", "eu", false, "eu", 19));
   }
 
   @Test
