@@ -1,7 +1,6 @@
 package io.cusinart.cli.hosts;
 
 import io.cusinart.cli.hosts.HostShell.Step;
-import io.cusinart.cli.options.UserLocale;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,13 +38,7 @@ final class HostInstaller {
   /** Returns the command line with which the node of a host uses what is installed. */
   NodeLaunch launchOf(SshHost host, HostedSettings settings) {
     return NodeLaunch.of(
-        host,
-        survey.factsOf(host),
-        settings,
-        release.id(),
-        release.libraries(),
-        javaOf(host),
-        UserLocale.ofThisJvm());
+        host, survey.factsOf(host), settings, release.id(), release.libraries(), javaOf(host));
   }
 
   String javaOf(SshHost host) {

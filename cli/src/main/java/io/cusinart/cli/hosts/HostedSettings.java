@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.cli.options.DriverMemory;
 import io.cusinart.cli.options.StopDeadline;
+import io.cusinart.cli.options.UserLocale;
 import io.cusinart.core.internal.plugins.PluginCatalog;
 import io.cusinart.core.settings.ClusterToml;
 import io.cusinart.core.settings.WrongSettingsException;
@@ -47,6 +48,7 @@ final class HostedSettings {
       Map.of("kvs", "kvs", "log", "log-service", "files", "files", "dashboard", "dashboard");
 
   private final HostedOptions options;
+  private final UserLocale locale;
   private final SortedMap<String, String> values;
   private final Config config;
 
@@ -56,6 +58,11 @@ final class HostedSettings {
    * @throws IllegalArgumentException if they are invalid, or two of them name the same port
    */
   HostedSettings(HostedOptions options) {
+    this(options, UserLocale.ofThisJvm());
+  }
+
+  HostedSettings(HostedOptions options, UserLocale locale) {
+    this.locale = locale;
     this.options = options;
     this.values = new TreeMap<>(options.settings());
     // Seeds and firewalls need fixed ports.
@@ -150,6 +157,10 @@ final class HostedSettings {
 
   HostedOptions options() {
     return options;
+  }
+
+  UserLocale locale() {
+    return locale;
   }
 
   String clusterName() {

@@ -1,7 +1,6 @@
 package io.cusinart.cli.hosts;
 
 import io.cusinart.cli.options.DriverMemory;
-import io.cusinart.cli.options.UserLocale;
 import io.cusinart.healing.plan.HealingSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +30,7 @@ record NodeLaunch(String text, String fingerprint) {
       HostedSettings settings,
       String release,
       List<String> libraries,
-      String java,
-      UserLocale locale) {
+      String java) {
     // A public address behind NAT is on no interface, and a name may resolve to the loopback.
     String bind = facts.hasAddress(host.address()) ? host.address() : ALL_ADDRESSES;
     var arguments =
@@ -45,7 +43,7 @@ record NodeLaunch(String text, String fingerprint) {
       // The user's options follow, and so take precedence.
       jvm.add("-XX:MaxRAMPercentage=" + heapPercent);
     }
-    jvm.addAll(locale.jvmOptions(settings.options().jvm()));
+    jvm.addAll(settings.locale().jvmOptions(settings.options().jvm()));
     jvm.addAll(settings.options().jvm());
     String ports =
         Stream.concat(Stream.of(settings.nodePort()), settings.ports().keySet().stream())

@@ -7,7 +7,7 @@ import io.cusinart.cli.options.CommandJvm;
 import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.internal.code.BuildClassLoader;
-import io.cusinart.core.internal.code.BuildEnvironment;
+import io.cusinart.core.internal.environment.BuildEnvironment;
 import io.cusinart.core.internal.isolation.ChildJvms;
 import io.cusinart.core.internal.programs.ClientSupport;
 import io.cusinart.core.program.ProgramEnvironment;

@@ -27,12 +27,13 @@ final class HostedSettingsTest {
     return new HostedSettings(
         HostedOptions.NONE
             .withSettings(HostedSettings.valuesOf(ClusterToml.parse("mine.toml", toml)))
-            .plusServices(List.of(services)));
+            .plusServices(List.of(services)),
+        NO_LOCALE);
   }
 
   private static NodeLaunch launch(HostedSettings settings, String release, String addresses) {
     var facts = new HostFacts(Map.of("addresses", addresses), Instant.EPOCH, Instant.EPOCH);
-    return NodeLaunch.of(ADA, facts, settings, release, List.of(), "/jdk", NO_LOCALE);
+    return NodeLaunch.of(ADA, facts, settings, release, List.of(), "/jdk");
   }
 
   @Test
@@ -84,7 +85,7 @@ final class HostedSettingsTest {
   private static String launchOn(HostedSettings settings, String memoryMib, String heapPercent) {
     var values = Map.of("memory-mib", memoryMib, "heap-percent", heapPercent);
     var facts = new HostFacts(values, Instant.EPOCH, Instant.EPOCH);
-    return NodeLaunch.of(ADA, facts, settings, "r", List.of(), "/jdk", NO_LOCALE).text();
+    return NodeLaunch.of(ADA, facts, settings, "r", List.of(), "/jdk").text();
   }
 
   @ParameterizedTest
@@ -127,14 +128,8 @@ final class HostedSettingsTest {
   private static NodeLaunch launchIn(String zone, String... jvm) {
     var system = new Properties();
     system.putAll(Map.of("user.language", "en", "user.language.format", "de"));
-    return NodeLaunch.of(
-        ADA,
-        new HostFacts(Map.of(), Instant.EPOCH, Instant.EPOCH),
-        new HostedSettings(HostedOptions.NONE.withJvm(List.of(jvm))),
-        "r",
-        List.of(),
-        "/jdk",
-        UserLocale.of(system, TimeZone.getTimeZone(zone)));
+    var locale = UserLocale.of(system, TimeZone.getTimeZone(zone));
+    return launch(new HostedSettings(HostedOptions.NONE.withJvm(List.of(jvm)), locale), "r", "");
   }
 
   @Test

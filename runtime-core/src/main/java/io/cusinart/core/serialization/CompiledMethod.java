@@ -13,8 +13,9 @@ import java.lang.invoke.SerializedLambda;
 record CompiledMethod(int kind, String owner, String name, String signature) {
 
   private static final String PROGRAM_CALLS = "io/cusinart/core/internal/code/ProgramCalls";
-  private static final String ENVIRONMENT_CALLS = "io/cusinart/core/internal/code/EnvironmentCalls";
-  private static final String CONFIG_CALLS = "io/cusinart/core/internal/code/ConfigCalls";
+  private static final String ENVIRONMENT_CALLS =
+      "io/cusinart/core/internal/environment/EnvironmentCalls";
+  private static final String CONFIG_CALLS = "io/cusinart/core/internal/environment/ConfigCalls";
   private static final String RUNTIME_RECEIVER = "(Ljava/lang/Runtime;";
 
   static CompiledMethod of(SerializedLambda form) {

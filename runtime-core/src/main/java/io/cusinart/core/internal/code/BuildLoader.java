@@ -3,6 +3,8 @@ package io.cusinart.core.internal.code;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.TaskRefusedException;
 import io.cusinart.core.execution.TaskScopes;
+import io.cusinart.core.internal.environment.BuildEnvironment;
+import io.cusinart.core.internal.environment.WorkerProperties;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;

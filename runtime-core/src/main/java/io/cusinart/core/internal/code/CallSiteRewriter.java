@@ -7,6 +7,8 @@ import static java.lang.constant.ConstantDescs.INIT_NAME;
 import static java.lang.constant.ConstantDescs.MTD_void;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cusinart.core.internal.environment.ConfigCalls;
+import io.cusinart.core.internal.environment.EnvironmentCalls;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;

@@ -3,6 +3,8 @@ package io.cusinart.core.internal.code;
 import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.internal.context.BuildPropagators;
 import io.cusinart.core.internal.context.Propagators;
+import io.cusinart.core.internal.environment.BuildEnvironment;
+import io.cusinart.core.internal.environment.WorkerProperties;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.serialization.TaskCodecs;

@@ -1,5 +1,8 @@
 package io.cusinart.core.internal.code;
 
+import io.cusinart.core.internal.environment.BuildEnvironment;
+import io.cusinart.core.internal.environment.ConfigCalls;
+import io.cusinart.core.internal.environment.EnvironmentCalls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -18,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The class loader of a build on a worker. It defines classes through {@link CallSiteRewriter}, so
  * that it knows the {@link ProgramResources} that they create. Thread-safe.
  */
-final class ShippedClassLoader extends BuildClassLoader {
+final class ShippedClassLoader extends BuildClassLoader implements BuildEnvironment.Owner {
 
   static {
     registerAsParallelCapable();
@@ -58,7 +61,8 @@ final class ShippedClassLoader extends BuildClassLoader {
     return logging;
   }
 
-  BuildEnvironment environment() {
+  @Override
+  public BuildEnvironment environment() {
     return environment;
   }
 

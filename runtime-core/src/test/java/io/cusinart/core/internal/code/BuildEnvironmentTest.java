@@ -3,6 +3,8 @@ package io.cusinart.core.internal.code;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.cusinart.core.internal.environment.BuildEnvironment;
+import io.cusinart.core.internal.environment.WorkerProperties;
 import io.cusinart.core.program.ProgramEnvironment;
 import java.nio.file.Path;
 import java.util.Arrays;

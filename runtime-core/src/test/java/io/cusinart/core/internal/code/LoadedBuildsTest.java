@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.internal.environment.BuildEnvironment;
+import io.cusinart.core.internal.environment.WorkerProperties;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;

@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Logger;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.LogRecorder;
+import io.cusinart.core.internal.environment.BuildEnvironment;
+import io.cusinart.core.internal.environment.WorkerProperties;
 import io.cusinart.core.program.ProgramEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;

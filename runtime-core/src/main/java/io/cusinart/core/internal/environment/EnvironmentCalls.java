@@ -1,4 +1,4 @@
-package io.cusinart.core.internal.code;
+package io.cusinart.core.internal.environment;
 
 import static java.util.Objects.requireNonNull;
 
@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * The methods that shipped classes call instead of those of the JDK that use system properties or
  * environment variables. Thread-safe.
  *
- * <p>Each {@link ShippedClassLoader} defines its own copy of this class, so a call finds its build
- * without a look at the stack, also through a method reference. A copy can use only public members
- * of this package, and has no nested classes.
+ * <p>The loader of each build defines its own copy of this class, so a call finds its build without
+ * a look at the stack, also through a method reference. A copy can use only public members of this
+ * package, and has no nested classes.
  */
 public final class EnvironmentCalls {
 

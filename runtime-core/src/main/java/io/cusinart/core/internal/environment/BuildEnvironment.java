@@ -1,4 +1,4 @@
-package io.cusinart.core.internal.code;
+package io.cusinart.core.internal.environment;
 
 import io.cusinart.core.program.ProgramEnvironment;
 import java.util.HashMap;
@@ -12,12 +12,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BuildEnvironment {
 
+  /** The class loader of a shipped build. Thread-safe. */
+  public interface Owner {
+    /** Returns the environment of the build. */
+    BuildEnvironment environment();
+  }
+
   private final ProgramEnvironment passed;
   private final WorkerProperties worker;
   private final Map<String, String> variables;
   private volatile Properties properties;
 
-  BuildEnvironment(ProgramEnvironment passed, WorkerProperties worker) {
+  /** Creates the environment of a new build. */
+  public BuildEnvironment(ProgramEnvironment passed, WorkerProperties worker) {
     var all = new HashMap<>(System.getenv());
     all.putAll(passed.variables());
     this.passed = passed;
@@ -28,7 +35,7 @@ public final class BuildEnvironment {
 
   /** Returns the environment of the build that has this loader. */
   public static BuildEnvironment of(ClassLoader shipped) {
-    return ((ShippedClassLoader) shipped).environment();
+    return ((Owner) shipped).environment();
   }
 
   /** Returns the values that the program has passed. */

@@ -1,4 +1,4 @@
-package io.cusinart.core.internal.code;
+package io.cusinart.core.internal.environment;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The system properties of a worker's JVM, as its shipped builds use them. Thread-safe. */
-final class WorkerProperties {
+public final class WorkerProperties {
 
   /** The names that describe the machine and the JVM, which a program cannot make different. */
   private static final Pattern DESCRIPTIVE =
@@ -32,6 +32,9 @@ final class WorkerProperties {
 
   /** The worker's own values of the properties that builds have changed in the JVM. */
   private final Map<String, Optional<String>> replaced = new HashMap<>();
+
+  /** Creates the properties of a worker whose builds have changed none. */
+  public WorkerProperties() {}
 
   /** Returns new properties: those of the worker, overridden by those that a program passes. */
   synchronized Properties copyWith(Map<String, String> ofProgram) {

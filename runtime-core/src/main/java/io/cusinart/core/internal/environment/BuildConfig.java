@@ -1,4 +1,4 @@
-package io.cusinart.core.internal.code;
+package io.cusinart.core.internal.environment;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
