@@ -8,8 +8,9 @@ import io.cusinart.files.internal.text.Glob;
  * @param glob the pattern of whole keys. {@code *} matches any characters except {@code /}, {@code
  *     **} any at all, and {@code ?} one. {@code [a-z]} and {@code [!a-z]} match one of a set, and
  *     <code>{a,b}</code> one of several patterns. A backslash makes the next character literal
- * @param hiddenFiles whether to include files and folders whose names begin with {@code .} or
- *     {@code _}. Those that the pattern names before its first wildcard are always included
+ * @param hiddenFiles whether to include files and folders whose names begin with a dot, and the
+ *     markers of other tools, such as {@code _SUCCESS}. Those that the pattern names before its
+ *     first wildcard are always included
  * @param wholeObjects whether each object is one split, whatever its size
  */
 public record SplitOptions(String glob, boolean hiddenFiles, boolean wholeObjects) {

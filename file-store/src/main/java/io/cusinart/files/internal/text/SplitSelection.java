@@ -16,8 +16,13 @@ public final class SplitSelection {
   private static final Logger LOG = LoggerFactory.getLogger(SplitSelection.class);
   private static final int MAX_SHOWN_CHARS = 200;
 
-  /** The beginning of a hidden name. As in Spark, a partition such as {@code _day=1} is none. */
-  private static final Pattern HIDDEN = Pattern.compile("(?<![^/])(?:\\.|_(?![^/=]*+=))");
+  /** The files and folders that Hadoop, Spark, Parquet, Hive, Impala and Delta Lake add to data. */
+  private static final String MARKERS =
+      "_(?:SUCCESS|temporary|metadata|common_metadata|spark_metadata|delta_log|orc_acid_version"
+          + "|metadata_acid|impala_insert_staging|(?:started_|committed_(?:vacuum)?)[0-9]+)";
+
+  /** The beginning of a hidden name. */
+  private static final Pattern HIDDEN = Pattern.compile("(?<![^/])(?:\\.|" + MARKERS + "(?![^/]))");
 
   private final SplitOptions options;
   private final Glob glob;

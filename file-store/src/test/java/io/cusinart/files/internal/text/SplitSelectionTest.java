@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SplitSelectionTest {
 
@@ -58,6 +59,36 @@ final class SplitSelectionTest {
     assertThat(select(ofPrefix("d/").withHiddenFiles(), keys)).containsExactly(keys);
     assertThat(select(ofGlob("d/_t*/*"), keys)).containsExactly("d/_temporary/a");
     assertThat(select(ofPrefix("[*]{\\"), "[*]{\\a/b", "*")).containsExactly("[*]{\\a/b");
+  }
+
+  @Test
+  void namesThatMerelyBeginWithAnUnderscoreAreData() {
+    String[] keys = {
+      "_index.html", "a/__main__.html", "_posts/a.html", "_metadata.html", "_SUCCESSOR/a.html", "_"
+    };
+
+    assertThat(select(ofPrefix(""), keys)).containsExactly(keys);
+    assertThat(select(ofGlob("**.html"), keys)).hasSize(keys.length - 1);
+    List<Split> all = Stream.of(keys).map(key -> split(key, 0, 1)).toList();
+    assertThat(SplitSelection.checkForHiddenFiles("b", "", all)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "_SUCCESS",
+        "_day=1/_SUCCESS",
+        "_temporary/0/part-0",
+        "_metadata",
+        "_common_metadata",
+        "_spark_metadata/0",
+        "_delta_log/00.json",
+        "_started_4711",
+        "_committed_4711",
+        "_posts/.draft"
+      })
+  void markersOfOtherToolsAreHidden(String marker) {
+    assertThat(select(ofPrefix("d/"), "d/" + marker, "d/part-0")).containsExactly("d/part-0");
   }
 
   @Test
