@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.api.Delivery;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.Options;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
@@ -15,7 +14,9 @@ import io.cusinart.sharding.entity.Entity;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** Values that fit their limits with 19 bytes for a time, as in release 8, but not with 29. */
+/** Values that would fit their limits only without the offsets of their times are refused. */
 @Tag("cluster")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -44,17 +45,33 @@ final class ZonedTimesNearLimitsTest {
   }
 
   @Test
-  void valueOfReplicatedStateIsStoredAndUpdated() {
+  void valueOfReplicatedStateIsRefused() {
     var free =
         cluster.service(StateManager.class).<List<ZonedDateTime>>lwwRegister("free").blocking();
+    free.set(slots(500));
 
-    free.set(slots(800));
-    var _ = free.update(all -> all.map(list -> slots(list.size() - 1)));
+    assertRefused(() -> free.set(slots(800)), "more than 16384");
+    assertRefused(() -> free.update(all -> all.map(_ -> slots(800))), "more than 16384");
+    assertThat(free.get()).contains(slots(500));
+  }
 
-    assertThat(free.get()).contains(slots(799));
-    assertThatThrownBy(() -> free.set(slots(1_000)))
-        .isInstanceOf(RuntimeFailure.Invalid.class)
-        .hasMessageContaining("more than 16384");
+  private static void assertRefused(ThrowingCallable call, String reason) {
+    assertThatThrownBy(call).hasMessageContaining(reason);
+  }
+
+  @Test
+  void newElementOrKeyIsRefusedButMayBeLookedUp() {
+    StateManager state = cluster.service(StateManager.class);
+    var plans = state.<List<ZonedDateTime>>orSet("plans").blocking();
+    var owners = state.<List<ZonedDateTime>, String>orMap("owners").blocking();
+    plans.add(slots(500));
+
+    assertRefused(() -> plans.add(slots(800)), "more than 16384");
+    assertRefused(() -> plans.update(_ -> Set.of(slots(800))), "more than 16384");
+    assertRefused(() -> owners.put(slots(800), "ada"), "more than 16384");
+    assertThat(plans.contains(slots(800))).isFalse();
+    plans.remove(slots(800));
+    assertThat(plans.get()).containsExactly(slots(500));
   }
 
   record Calendar(int requests) implements Entity<Calendar, Integer, List<ZonedDateTime>> {
@@ -65,23 +82,25 @@ final class ZonedTimesNearLimitsTest {
   }
 
   @Test
-  void replyOfAnEntityIsKeptForItsIdempotencyKey() {
+  void replyOfAnEntityWithAnIdempotencyKeyIsRefused() {
     var calendars = cluster.service(Entities.class).stored("calendar", new Calendar(0));
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .ignoreExceptions()
         .until(() -> calendars.count().join() == 0);
 
-    assertThat(calendars.ask("a", 12_000, "key").join()).isEqualTo(slots(12_000));
-    assertThat(calendars.ask("a", 1, "key").join()).isEqualTo(slots(12_000));
+    assertRefused(calendars.ask("a", 12_000, "key")::join, "the limit with an idempotency key");
+    assertThat(calendars.ask("a", 8_000, "key").join()).isEqualTo(slots(8_000));
+    assertThat(calendars.ask("a", 1, "key").join()).isEqualTo(slots(8_000));
   }
 
   @Test
-  void resultIsStoredUnderItsKey() {
+  void resultWithAKeyIsRefused() {
     DistributedComputation<Integer, List<ZonedDateTime>> plan = (count, _) -> slots(count);
     Options once = Options.DEFAULT.withDelivery(Delivery.effectivelyOnce("plan"));
 
-    assertThat(cluster.engine().submit(plan, 50_000, once).join()).isEqualTo(slots(50_000));
-    assertThat(cluster.engine().submit(plan, 1, once).join()).isEqualTo(slots(50_000));
+    assertRefused(cluster.engine().submit(plan, 50_000, once)::join, "bytes");
+    assertThat(cluster.engine().submit(plan, 30_000, once).join()).isEqualTo(slots(30_000));
+    assertThat(cluster.engine().submit(plan, 1, once).join()).isEqualTo(slots(30_000));
   }
 }

@@ -28,14 +28,8 @@ record UserObjects(UserObjectCodec codec, boolean isShipped) implements ObjectCo
   }
 
   @Override
-  public byte[] encodeWithLocalTimes(
-      Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept) {
-    return codec.encodeStored(value, schemas, kept, TimeFormat.LOCAL);
-  }
-
-  @Override
-  public byte[] encodeWithLocalTimes(@Nullable Object value) {
-    return codec.pack(value, TimeFormat.LOCAL).bytes();
+  public byte[] encodeWithLocalTimes(Object value, SchemaRegistry schemas) {
+    return codec.encodeStored(value, schemas, Map.of(), TimeFormat.LOCAL);
   }
 
   @Override

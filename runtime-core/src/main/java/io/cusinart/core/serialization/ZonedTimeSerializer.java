@@ -31,9 +31,10 @@ final class ZonedTimeSerializer extends Serializer<ZonedDateTime> {
     // In the first and the last year, the time in UTC may be out of range.
     if (format == TimeFormat.UTC && Math.abs(time.getYear()) < Year.MAX_VALUE) {
       writeAtOffset(kryo, output, time, ZoneOffset.UTC);
-    } else if (!local.atZone(zone).equals(time)) {
+    } else if (!local.atZone(zone).equals(time)
+        || (format != TimeFormat.LOCAL && !PaddedTimes.canHold(time.getOffset()))) {
       writeAtOffset(kryo, output, time, time.getOffset());
-    } else if (format != TimeFormat.LOCAL && PaddedTimes.canHold(time.getOffset())) {
+    } else if (format != TimeFormat.LOCAL) {
       PaddedTimes.write(output, local, time.getOffset());
       output.writeString(zone.getId());
     } else {

@@ -162,7 +162,9 @@ final class EdgeValuesTest {
     var released = new TimeSerializers.ZonedDateTimeSerializer();
     var kryo = new Kryo();
     for (Object each : VALUES) {
-      if (each instanceof ZonedDateTime time && time.equals(time.withEarlierOffsetAtOverlap())) {
+      if (each instanceof ZonedDateTime time
+          && time.equals(time.withEarlierOffsetAtOverlap())
+          && PaddedTimes.canHold(time.getOffset())) {
         byte[] bytes = trees.encode(time);
         var data = new Input(bytes, 1, bytes.length - 1);
         assertThat((Object) released.read(kryo, data, ZonedDateTime.class)).isEqualTo(time);
@@ -192,6 +194,17 @@ final class EdgeValuesTest {
 
       assertThat(trees.decode(edited.getBytes(StandardCharsets.ISO_8859_1))).isEqualTo(expected);
     }
+  }
+
+  @Test
+  void aTimeWhoseOffsetIsNotInQuarterHoursKeepsItsInstantToo() {
+    var sent = ZonedDateTime.parse("1970-01-15T12:00-00:44:30[Africa/Monrovia]");
+    String edited =
+        new String(trees.encode(sent), StandardCharsets.ISO_8859_1)
+            .replace("Africa/Monrovi", "Europe/Vienn");
+
+    assertThat(trees.decode(edited.getBytes(StandardCharsets.ISO_8859_1)))
+        .isEqualTo(ZonedDateTime.parse("1970-01-15T13:44:30+01:00[Europe/Vienna]"));
   }
 
   @Test

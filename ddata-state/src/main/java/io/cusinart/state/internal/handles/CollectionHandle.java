@@ -73,15 +73,22 @@ public abstract class CollectionHandle<K, V> implements Replicated<V> {
 
   /** Makes a call for one element. The stage fails if the element cannot be encoded. */
   final <R> CompletionStage<R> withKey(K element, Function<ElementKey, CompletionStage<R>> call) {
-    return Handle.staged(() -> call.apply(keyOf(element)));
+    return Handle.staged(
+        () -> call.apply(detach(element, ElementKey.forLookup(context.values(), element))));
+  }
+
+  /** Makes a call that stores an element. The stage fails if the element cannot be encoded. */
+  final <R> CompletionStage<R> withNewKey(
+      K element, Function<ElementKey, CompletionStage<R>> call) {
+    return Handle.staged(
+        () -> call.apply(detach(element, ElementKey.of(context.values(), element))));
   }
 
   /**
    * Candidates may be compared after the call has returned and the caller has changed its object.
    */
-  private ElementKey keyOf(K element) {
+  private ElementKey detach(K element, ElementKey key) {
     ValueCodec values = context.values();
-    ElementKey key = ElementKey.of(values, element);
     if (ImmutableValues.isImmutable(element)) {
       return key;
     }
@@ -89,7 +96,7 @@ public abstract class CollectionHandle<K, V> implements Replicated<V> {
     return key.withComparison(other -> {
       ElementKey copy = ofCopy.get();
       if (copy == null) {
-        copy = ElementKey.of(values, values.decode(key.encoded()));
+        copy = ElementKey.forLookup(values, values.decode(key.encoded()));
         ofCopy.set(copy);
       }
       return copy.isEqual().test(other);

@@ -51,7 +51,17 @@ public record ElementKey(
    */
   public static ElementKey of(ValueCodec values, Object element) {
     ElementHash hashed = ElementHash.of(element);
-    EncodedValue encoded = values.encodeKey(element, hashed.tag());
+    return of(values, element, hashed, values.encodeKey(element, hashed.tag()));
+  }
+
+  /** Creates a key under which nothing is stored, see {@link ValueCodec#encodeKeyForLookup}. */
+  public static ElementKey forLookup(ValueCodec values, Object element) {
+    ElementHash hashed = ElementHash.of(element);
+    return of(values, element, hashed, values.encodeKeyForLookup(element, hashed.tag()));
+  }
+
+  private static ElementKey of(
+      ValueCodec values, Object element, ElementHash hashed, EncodedValue encoded) {
     int hash = EncodedValue.hashOf(element);
     return new ElementKey(
         encoded,

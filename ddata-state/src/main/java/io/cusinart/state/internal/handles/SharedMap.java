@@ -51,7 +51,7 @@ public final class SharedMap<K, V> extends CollectionHandle<K, Map<K, V>> implem
 
   @Override
   public CompletionStage<Void> put(K key, V value) {
-    return withKey(key, at -> context.put(at, context.values().encode(value)));
+    return withNewKey(key, at -> context.put(at, context.values().encode(value)));
   }
 
   @Override

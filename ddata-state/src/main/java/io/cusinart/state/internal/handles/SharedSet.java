@@ -46,7 +46,7 @@ public final class SharedSet<E> extends CollectionHandle<E, Set<E>> implements O
 
   @Override
   public CompletionStage<Void> add(E element) {
-    return withKey(element, key -> context.put(key, EncodedValue.EMPTY));
+    return withNewKey(element, key -> context.put(key, EncodedValue.EMPTY));
   }
 
   @Override

@@ -26,37 +26,66 @@ public record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
 
   /** Encodes an object whose records keep these components, by identity. */
   EncodedValue encode(Object value, Map<Object, List<UnknownComponent>> kept) {
+    return requireFits(value, encodeAnySize(value, kept));
+  }
+
+  private EncodedValue encodeAnySize(Object value, Map<Object, List<UnknownComponent>> kept) {
     Objects.requireNonNull(value, "value");
-    byte[] bytes =
+    return new EncodedValue(
         objects instanceof EvolvingCodec evolving
             ? evolving.encode(value, schemas, kept)
-            : objects.encode(value);
-    if (bytes.length > StateContext.MAX_VALUE_BYTES && objects instanceof EvolvingCodec evolving) {
-      // Earlier releases have accepted this value if it fits without the offsets of its times.
-      bytes = evolving.encodeWithLocalTimes(value, schemas, kept);
-    }
-    if (bytes.length > StateContext.MAX_VALUE_BYTES) {
+            : objects.encode(value));
+  }
+
+  private static boolean fits(EncodedValue encoded) {
+    return encoded.array().length <= StateContext.MAX_VALUE_BYTES;
+  }
+
+  private static EncodedValue requireFits(Object value, EncodedValue encoded) {
+    if (!fits(encoded)) {
       throw new RuntimeFailure.Invalid(
           "a value of %s takes %d bytes encoded, more than %d; split it over several names, or store a reference to it"
               .formatted(
-                  value.getClass().getSimpleName(), bytes.length, StateContext.MAX_VALUE_BYTES));
+                  value.getClass().getSimpleName(),
+                  encoded.array().length,
+                  StateContext.MAX_VALUE_BYTES));
     }
-    return new EncodedValue(bytes);
+    return encoded;
   }
 
   /**
-   * Encodes a set element or map key. One that does not equal its copy is found by its bytes, which
-   * must therefore be those that earlier releases have stored.
+   * Encodes a set element or map key that is to be stored.
    *
    * @param tag its {@link ElementTag}
    */
   EncodedValue encodeKey(Object key, long tag) {
-    EncodedValue encoded = encode(key);
+    return requireFits(key, encodeKeyOfAnySize(key, tag));
+  }
+
+  /**
+   * Encodes a set element or map key that is only looked up or removed. Stored data may have one
+   * that fits only without the offsets of its times.
+   */
+  EncodedValue encodeKeyForLookup(Object key, long tag) {
+    EncodedValue encoded = encodeKeyOfAnySize(key, tag);
+    return requireFits(
+        key,
+        !fits(encoded) && objects instanceof EvolvingCodec evolving
+            ? new EncodedValue(evolving.encodeWithLocalTimes(key, schemas))
+            : encoded);
+  }
+
+  /**
+   * A key that does not equal its copy is found by its bytes, which must therefore be those that
+   * earlier releases have stored.
+   */
+  private EncodedValue encodeKeyOfAnySize(Object key, long tag) {
+    EncodedValue encoded = encodeAnySize(key, Map.of());
     boolean comparable = tag != ElementTag.NONE && !key.getClass().isArray();
     if (comparable || !(objects instanceof EvolvingCodec evolving)) {
       return encoded;
     }
-    var local = new EncodedValue(evolving.encodeWithLocalTimes(key, schemas, Map.of()));
+    var local = new EncodedValue(evolving.encodeWithLocalTimes(key, schemas));
     return local.equals(encoded) || isEqual(key, EncodedValue.hashOf(key), encoded)
         ? encoded
         : local;

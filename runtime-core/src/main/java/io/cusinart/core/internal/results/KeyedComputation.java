@@ -11,7 +11,6 @@ import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.ReusedResult;
 import io.cusinart.core.internal.exit.ExitTrap;
-import io.cusinart.core.internal.schemas.EvolvingCodec;
 import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.services.KernelServices;
 import java.time.Duration;
@@ -107,13 +106,7 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
     }
     try {
       byte[] own = node.objects().encode(result);
-      byte[] winner;
-      try {
-        winner = putIfAbsent(keyed.key(), own, task, store, node);
-      } catch (RuntimeFailure.Invalid refused) {
-        own = encodeShorter(result, own, node).orElseThrow(() -> refused);
-        winner = putIfAbsent(keyed.key(), own, task, store, node);
-      }
+      byte[] winner = putIfAbsent(keyed.key(), own, task, store, node);
       claim.ifPresent(KeyClaim::onStored);
       return Arrays.equals(own, winner) ? result : decode(node, keyed.key(), winner);
     } catch (RuntimeFailure failed) {
@@ -127,15 +120,6 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
     // Other tasks claim their keys meanwhile, so that a job does not wait for two writes per input.
     return withoutSlot(
         () -> withRetries(task, () -> false, () -> store.putIfAbsent(key, result, timeToLive)));
-  }
-
-  /** Earlier releases have stored a result if it fits without the offsets of its times. */
-  private static Optional<byte[]> encodeShorter(
-      @Nullable Object result, byte[] refused, KernelServices node) {
-    return node.objects() instanceof EvolvingCodec evolving
-        ? Optional.of(evolving.encodeWithLocalTimes(result))
-            .filter(local -> local.length < refused.length)
-        : Optional.empty();
   }
 
   /** Runs the body, whose nested tasks inherit its key. */

@@ -19,11 +19,7 @@ public interface EvolvingCodec {
   byte[] encode(Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept);
 
   /** Encodes an object with its times in the format of earlier releases, which has no offset. */
-  byte[] encodeWithLocalTimes(
-      Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept);
-
-  /** Encodes an object with its times in the format of earlier releases, and without schemas. */
-  byte[] encodeWithLocalTimes(@Nullable Object value);
+  byte[] encodeWithLocalTimes(Object value, SchemaRegistry schemas);
 
   /**
    * Decodes an object, and registers the schemas of its classes.
