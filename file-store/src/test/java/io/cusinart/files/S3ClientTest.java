@@ -23,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -36,6 +37,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3Configuration;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.CopyObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
@@ -285,15 +287,29 @@ final class S3ClientTest {
     assertThatThrownBy(() -> copy("C+notes")).hasMessageContaining("send a plus as %2B");
     assertThat(get("copied", _ -> {})).isEqualTo("space");
 
-    // An unencoded plus still works where it cannot replace another object.
     s3.deleteObject(each -> each.bucket(B).key("copied"));
-    assertThat(copy("C+notes")).isEqualTo("plus");
-    s3.copyObject(each ->
-        each.copySource(B + "/C+notes")
+    assertError(404, "NoSuchKey", () -> copy("C+notes"));
+    assertError(404, "NoSuchKey", () -> get("copied", _ -> {}));
+  }
+
+  @Test
+  void aCopyWithAChecksumIsRefusedUnlessItOnlyNamesTheAlgorithm() {
+    put("original", "text", _ -> {});
+    var copy =
+        CopyObjectRequest.builder()
+            .sourceBucket(B)
+            .sourceKey("original")
             .destinationBucket(B)
-            .destinationKey("C+notes")
-            .metadataDirective("REPLACE"));
-    assertThat(get("C+notes", _ -> {})).isEqualTo("plus");
+            .destinationKey("twin")
+            .build();
+    Function<String, CopyObjectRequest> with =
+        name -> copy.copy(each -> each.overrideConfiguration(it -> it.putHeader(name, "AAAAAQ==")));
+
+    assertError(400, "InvalidRequest", () -> s3.copyObject(with.apply("x-amz-checksum-crc32")));
+    assertError(400, "BadDigest", () -> s3.copyObject(with.apply("Content-MD5")));
+    assertError(404, "NoSuchKey", () -> get("twin", _ -> {}));
+    s3.copyObject(copy.copy(each -> each.checksumAlgorithm(ChecksumAlgorithm.CRC32)));
+    assertThat(get("twin", _ -> {})).isEqualTo("text");
   }
 
   @Test

@@ -185,13 +185,45 @@ final class S3MultipartTest {
     assertNotCompleted("BadDigest", summed, first);
     assertNotCompleted("InvalidPartOrder", summed, last, first);
     assertNotCompleted("InvalidPart", sized, first, last.copy(it -> it.eTag(first.eTag())));
+    assertNotCompleted("InvalidPart", plain, first, last.copy(it -> it.checksumCRC32(checksum)));
+    assertNotCompleted("BadDigest", summed, first.copy(it -> it.checksumCRC32(null)));
     assertError(404, "NoSuchKey", () -> get("claims"));
 
     var right = sized.copy(it -> it.checksumCRC32(checksum));
     String etag = s3.completeMultipartUpload(right).eTag();
     assertThat(s3.completeMultipartUpload(right).eTag()).isEqualTo(etag);
+    assertNotCompleted("BadDigest", right.copy(it -> it.checksumCRC32("AAAAAQ==")), first, last);
     assertContent(cluster.store("a"), B, "claims", content);
     s3.deleteObject(each -> each.bucket(B).key("claims"));
     assertError(404, "NoSuchUpload", () -> s3.completeMultipartUpload(right));
+  }
+
+  @Test
+  void aPartWithoutAKeptChecksumIsRead() {
+    s3.putObject(each -> each.bucket(B).key("source"), RequestBody.fromString("abc"));
+    var replaced = uploadParts("read", new byte[] {1});
+    String staleCrc = replaced.multipartUpload().parts().getFirst().checksumCRC32();
+    String etag =
+        s3.uploadPartCopy(each ->
+                each.sourceBucket(B)
+                    .sourceKey("source")
+                    .destinationBucket(B)
+                    .destinationKey("read")
+                    .uploadId(replaced.uploadId())
+                    .partNumber(1))
+            .copyPartResult()
+            .eTag();
+    var part = CompletedPart.builder().partNumber(1).eTag(etag).build();
+    var request = replaced.copy(it -> it.multipartUpload(all -> all.parts(part)));
+
+    assertThat(
+            s3.listParts(each -> each.bucket(B).key("read").uploadId(request.uploadId())).parts())
+        .hasSize(1);
+    assertNotCompleted("BadDigest", request.copy(it -> it.checksumCRC32(staleCrc)), part);
+    assertNotCompleted("BadDigest", request.copy(it -> it.checksumSHA256(staleCrc)), part);
+    s3.completeMultipartUpload(
+        request.copy(
+            it -> it.checksumCRC32("NSRBwg==").checksumSHA1("qZk+NkcGgWq6PiVxeFDCbJzQ2J0=")));
+    assertThat(get("read")).isEqualTo("abc");
   }
 }

@@ -11,6 +11,7 @@ import io.cusinart.files.internal.directory.DirectoryQuery.ListParts;
 import io.cusinart.files.internal.directory.DirectoryQuery.ListUploads;
 import io.cusinart.files.internal.directory.DirectoryQuery.Locate;
 import io.cusinart.files.internal.directory.DirectoryQuery.Lookup;
+import io.cusinart.files.internal.directory.DirectoryQuery.LookupPart;
 import io.cusinart.files.internal.directory.DirectoryQuery.Summarize;
 import io.cusinart.files.internal.directory.DirectoryReply.Buckets;
 import io.cusinart.files.internal.directory.DirectoryReply.Done;
@@ -52,6 +53,7 @@ final class DirectoryQueries {
       case ListBuckets _ ->
           new Buckets(directory.buckets.values().stream().map(each -> each.entry).toList());
       case Lookup lookup -> lookup(lookup);
+      case LookupPart lookup -> lookupPart(lookup);
       case ListObjects list -> listObjects(list);
       case ListUploads list -> listUploads(list);
       case ListParts list -> listParts(list);
@@ -80,6 +82,28 @@ final class DirectoryQueries {
     }
     long from = query.from() < 0 ? object.entry().size() + query.from() : query.from();
     return new Found(locate(object, from, query.to()));
+  }
+
+  private Found lookupPart(LookupPart query) {
+    BucketState.Part part =
+        directory
+            .bucket(query.bucket())
+            .upload(query.key(), query.upload())
+            .parts
+            .get(query.number());
+    if (part == null || !part.entry().etag().equals(query.etag())) {
+      throw RefusedException.invalidPart(query.number());
+    }
+    var entry =
+        new ObjectEntry(
+            query.key(),
+            0,
+            part.entry().size(),
+            query.etag(),
+            part.entry().modifiedMillis(),
+            List.of(),
+            query.upload());
+    return new Found(locate(new BucketState.Stored(entry, part.chunks()), 0, Long.MAX_VALUE));
   }
 
   private LocatedObject locate(BucketState.Stored object, long from, long to) {

@@ -66,4 +66,9 @@ public sealed interface DirectoryQuery {
   /** Asks for the bytes of the chunks that have lost their last reference and await their lease. */
   @WireTag(12)
   record CountLeased() implements DirectoryQuery {}
+
+  /** Finds a part of an upload with its chunks, as if it were an object. */
+  @WireTag(13)
+  record LookupPart(String bucket, String key, long upload, int number, String etag)
+      implements DirectoryQuery {}
 }

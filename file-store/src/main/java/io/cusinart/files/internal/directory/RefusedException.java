@@ -56,4 +56,11 @@ public final class RefusedException extends RuntimeException {
         ? new RuntimeFailure.Unavailable(text(), Duration.ofSeconds(5))
         : new RuntimeFailure.Invalid(text());
   }
+
+  /** Returns the refusal of a part that an upload does not have in the named version. */
+  public static RefusedException invalidPart(int number) {
+    return new RefusedException(
+        Reason.INVALID_PART,
+        "part %s is missing or has another ETag; upload it again".formatted(number));
+  }
 }

@@ -4,6 +4,7 @@ import io.cusinart.files.internal.directory.ETags;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
@@ -37,6 +38,11 @@ record BodyDigest(Sink sink, Supplier<byte[]> result) {
 
   private static BodyDigest of(Checksum sum, int bytes) {
     return new BodyDigest(sum::update, () -> toBytes(sum.getValue(), bytes));
+  }
+
+  /** Ends the digest, and returns it as S3 sends it. */
+  String toBase64() {
+    return Base64.getEncoder().encodeToString(result.get());
   }
 
   /** Returns a CRC as S3 sends it, with the highest byte first. */

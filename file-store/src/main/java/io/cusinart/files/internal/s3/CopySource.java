@@ -6,7 +6,6 @@ import io.cusinart.files.internal.directory.RefusedException.Reason;
 import io.cusinart.files.internal.objects.ContentReader;
 import io.cusinart.files.internal.objects.ContentWriter;
 import io.cusinart.files.internal.objects.FileStore;
-import java.util.Optional;
 
 /** The object that a request copies, from its header {@code x-amz-copy-source}. Immutable. */
 record CopySource(String bucket, LocatedObject object) {
@@ -26,7 +25,6 @@ record CopySource(String bucket, LocatedObject object) {
     LocatedObject object =
         store
             .find(names[0], names[1], range.from(), range.to())
-            .or(() -> findWithPlus(store, request, splitNames(pathAndQuery[0]), range))
             .orElseThrow(() -> notFound(names[1], pathAndQuery[0]));
     if (!Preconditions.checkRead(request, HEADER + "-", object.entry())) {
       throw S3Exception.preconditionFailed();
@@ -40,18 +38,6 @@ record CopySource(String bucket, LocatedObject object) {
       throw S3Exception.invalid(HEADER + " must be BUCKET/KEY");
     }
     return names;
-  }
-
-  /**
-   * Finds the source of a client that does not encode a plus, unless it would replace another
-   * object: that may be the result of a move from the key with the space, which is now repeated.
-   */
-  private static Optional<LocatedObject> findWithPlus(
-      FileStore store, S3Request request, String[] names, ByteRange range) {
-    boolean ontoItself = names[0].equals(request.bucket()) && names[1].equals(request.key());
-    return store
-        .find(names[0], names[1], range.from(), range.to())
-        .filter(_ -> ontoItself || store.find(request.bucket(), request.key(), 0, 0).isEmpty());
   }
 
   private static RefusedException notFound(String key, String encoded) {

@@ -1,10 +1,7 @@
 package io.cusinart.files.internal.s3;
 
-import static java.util.stream.Collectors.toMap;
-
 import io.cusinart.files.internal.directory.DirectoryCommand.Abort;
 import io.cusinart.files.internal.directory.DirectoryCommand.BeginUpload;
-import io.cusinart.files.internal.directory.DirectoryCommand.CommitPart;
 import io.cusinart.files.internal.directory.DirectoryCommand.Complete;
 import io.cusinart.files.internal.directory.DirectoryCommand.Content;
 import io.cusinart.files.internal.directory.DirectoryCommand.PartChoice;
@@ -14,12 +11,9 @@ import io.cusinart.files.internal.directory.DirectoryReply.Found;
 import io.cusinart.files.internal.directory.DirectoryReply.PartEntry;
 import io.cusinart.files.internal.directory.DirectoryReply.PartPage;
 import io.cusinart.files.internal.directory.ObjectEntry;
-import io.cusinart.files.internal.directory.RefusedException;
-import io.cusinart.files.internal.directory.RefusedException.Reason;
 import io.cusinart.files.internal.directory.WriteCondition;
 import io.cusinart.files.internal.objects.ContentWriter;
 import io.cusinart.files.internal.objects.FileStore;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +38,10 @@ record MultipartOperations(FileStore store) {
 
   private static long uploadOf(S3Call call) {
     return parseId(call.request().parameter("uploadId"));
+  }
+
+  private UploadParts partsOf(S3Call call) {
+    return new UploadParts(store, call.bucket(), call.key(), uploadOf(call));
   }
 
   /** Leaves out a key that XML cannot carry, so that the client can still parse the reply. */
@@ -73,11 +71,7 @@ record MultipartOperations(FileStore store) {
     var query = new ListParts(call.bucket(), call.key(), uploadOf(call), 0, 0);
     var _ = store.query(call.bucket(), query, PartPage.class);
     Consumer<Content> command =
-        content ->
-            store.execute(
-                call.bucket(),
-                new CommitPart(
-                    call.bucket(), call.key(), uploadOf(call), number, content, store.now()));
+        content -> partsOf(call).commit(number, content, call.body().checksums());
     if (call.request().headers().containsKey(CopySource.HEADER)) {
       copyPart(call, command);
     } else {
@@ -116,18 +110,21 @@ record MultipartOperations(FileStore store) {
 
   void complete(S3Call call) {
     WriteCondition condition = Preconditions.ofWrite(call.request());
-    byte[] document = call.body().readXml(false);
-    List<Map<String, String>> listed =
-        XmlRequest.parse(document, "CompleteMultipartUpload", "Part", MAX_PARTS).items();
-    List<PartChoice> parts = listed.stream().map(MultipartOperations::choiceOf).toList();
-    var claims = new ObjectClaims(call.request(), listed);
+    XmlRequest document =
+        XmlRequest.parse(call.body().readXml(false), "CompleteMultipartUpload", "Part", MAX_PARTS);
+    List<PartChoice> parts = document.items().stream().map(MultipartOperations::choiceOf).toList();
+    var claims = new ObjectClaims(call.request(), document);
     // The directory refuses parts that are out of order, and its error is the more helpful one.
-    if (claims.isVerifiable() && isAscending(parts)) {
-      findStoredParts(call).ifPresent(stored -> claims.verify(sizesOf(parts, stored)));
-    }
+    Optional<List<StoredBytes>> stored =
+        claims.isEmpty() || !isAscending(parts) ? Optional.empty() : partsOf(call).find(parts);
+    stored.ifPresent(claims::verify);
     var command =
         new Complete(call.bucket(), call.key(), uploadOf(call), parts, condition, store.now());
     ObjectEntry entry = store.execute(call.bucket(), command, Found.class).object().entry();
+    if (stored.isEmpty()) {
+      // Either there are no claims, or the command has only repeated an earlier one.
+      claims.verifyRepeated(partsOf(call).bytesOf(entry));
+    }
     call.reply()
         .send(
             result("CompleteMultipartUploadResult", call)
@@ -138,39 +135,6 @@ record MultipartOperations(FileStore store) {
   private static boolean isAscending(List<PartChoice> parts) {
     return IntStream.range(1, parts.size())
         .allMatch(i -> parts.get(i - 1).number() < parts.get(i).number());
-  }
-
-  /**
-   * Returns the sizes of an upload's parts; empty if the upload has ended, as it has when a client
-   * repeats the completion. The keys include the ETags, which the completion checks too, so a part
-   * that is replaced in the meantime cannot change the size unnoticed.
-   */
-  private Optional<Map<PartChoice, Long>> findStoredParts(S3Call call) {
-    var query = new ListParts(call.bucket(), call.key(), uploadOf(call), 0, MAX_PARTS);
-    try {
-      return Optional.of(
-          store.query(call.bucket(), query, PartPage.class).parts().stream()
-              .collect(toMap(each -> new PartChoice(each.number(), each.etag()), PartEntry::size)));
-    } catch (RefusedException refused) {
-      if (refused.reason() == Reason.NO_SUCH_UPLOAD) {
-        return Optional.empty();
-      }
-      throw refused;
-    }
-  }
-
-  private static List<Long> sizesOf(List<PartChoice> parts, Map<PartChoice, Long> stored) {
-    var sizes = new ArrayList<Long>();
-    for (PartChoice each : parts) {
-      Long size = stored.get(each);
-      if (size == null) {
-        throw new RefusedException(
-            Reason.INVALID_PART,
-            "part %s is missing or has another ETag; upload it again".formatted(each.number()));
-      }
-      sizes.add(size);
-    }
-    return sizes;
   }
 
   private static PartChoice choiceOf(Map<String, String> part) {

@@ -2,6 +2,7 @@ package io.cusinart.files.internal.s3;
 
 import io.cusinart.files.internal.directory.ETags;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -23,12 +24,9 @@ import java.util.stream.Stream;
  */
 final class VerifiedBody {
 
-  static final String CHECKSUM = "x-amz-checksum-";
   private static final String SIGNED_CHUNKS = "STREAMING-AWS4-HMAC-SHA256-PAYLOAD";
   private static final Set<String> STREAMED =
       Set.of(SIGNED_CHUNKS, SIGNED_CHUNKS + "-TRAILER", "STREAMING-UNSIGNED-PAYLOAD-TRAILER");
-  private static final Set<String> NOT_CHECKSUMS =
-      Set.of(CHECKSUM + "algorithm", CHECKSUM + "mode", CHECKSUM + "type");
   private static final Pattern SHA_256 = Pattern.compile("[0-9a-fA-F]{64}");
   private static final String EMPTY_SHA_256 = Signing.sha256("");
   private static final String EMPTY_MD5 = "1B2M2Y8AsgTpgAmY7PhCfg==";
@@ -46,7 +44,12 @@ final class VerifiedBody {
     this.request = request;
     this.signature = signature;
     this.source = source;
-    this.payloadHash = signature.map(SignatureV4::payloadHash).orElse(SignatureV4.UNSIGNED);
+    // A signature of version 2 does not need the hash, but its request may state one.
+    String stated = request.header("x-amz-content-sha256");
+    this.payloadHash =
+        signature
+            .map(SignatureV4::payloadHash)
+            .orElse(SHA_256.matcher(stated).matches() ? stated : SignatureV4.UNSIGNED);
   }
 
   /**
@@ -73,7 +76,7 @@ final class VerifiedBody {
         || request.header("content-md5").equals(EMPTY_MD5);
   }
 
-  /** Refuses content in a request that would drop it. */
+  /** Refuses content, and a checksum of any, in a request that would drop it. */
   void requireEmpty() {
     var refusal =
         new S3Exception(
@@ -91,6 +94,18 @@ final class VerifiedBody {
         throw refusal;
       }
     }
+    if (SHA_256.matcher(payloadHash).matches()) {
+      checkPayloadHash(BodyDigest.named("sha256"));
+    }
+    checkMd5(HexFormat.of().formatHex(ETags.digest("MD5").digest()));
+    for (StatedChecksum each : StatedChecksum.allOf(request)) {
+      if (!each.value().isEmpty() && !each.isOfNoBytes()) {
+        throw new S3Exception(
+            400,
+            "InvalidRequest",
+            "this request has no body that could match %s; leave it out".formatted(each.name()));
+      }
+    }
   }
 
   /** Passes the content of an object to a sink; the caller has its MD5 for {@link #checkMd5}. */
@@ -103,7 +118,8 @@ final class VerifiedBody {
     Optional<BodyDigest> sha256 = digestOfPayload(streamed);
     long declared = request.length(streamed ? "x-amz-decoded-content-length" : "content-length");
     checkSize(declared, maxBytes);
-    Map<String, BodyDigest> digests = ownChecksums ? digestsOfChecksums() : Map.of();
+    List<StatedChecksum> stated = ownChecksums ? StatedChecksum.allOf(request) : List.of();
+    Map<String, BodyDigest> digests = digestsOf(stated);
     List<BodyDigest> all = Stream.concat(sha256.stream(), digests.values().stream()).toList();
     BodyDigest.Sink counting =
         (bytes, offset, count) -> {
@@ -126,9 +142,8 @@ final class VerifiedBody {
           "the body has %s bytes instead of %s".formatted(length, declared));
     }
     sha256.ifPresent(this::checkPayloadHash);
-    for (var each : digests.entrySet()) {
-      checkChecksum(each.getKey(), each.getValue(), trailer);
-    }
+    digests.forEach((algorithm, digest) -> checksums.put(algorithm, digest.toBase64()));
+    checkChecksums(stated, trailer);
   }
 
   private Optional<BodyDigest> digestOfPayload(boolean streamed) {
@@ -153,16 +168,15 @@ final class VerifiedBody {
     }
   }
 
-  /** Ignores checksums in the query: SDKs presign URLs with that of an empty body. */
-  private Map<String, BodyDigest> digestsOfChecksums() {
+  /** Returns a digest for each algorithm that is stated, or announced for the trailer. */
+  private Map<String, BodyDigest> digestsOf(List<StatedChecksum> stated) {
     String trailer = request.header("x-amz-trailer").toLowerCase(Locale.ROOT);
-    return Stream.concat(request.sentHeaders().stream(), Stream.of(trailer.split(",", -1)))
-        .map(String::strip)
-        .filter(name -> name.startsWith(CHECKSUM) && !NOT_CHECKSUMS.contains(name))
+    return Stream.concat(
+            stated.stream().map(StatedChecksum::algorithm),
+            Stream.of(trailer.split(",", -1))
+                .flatMap(name -> StatedChecksum.algorithmOf(name.strip()).stream()))
         .distinct()
-        .collect(
-            Collectors.toMap(
-                name -> name, name -> BodyDigest.named(name.substring(CHECKSUM.length()))));
+        .collect(Collectors.toMap(algorithm -> algorithm, BodyDigest::named));
   }
 
   private void checkPayloadHash(BodyDigest digest) {
@@ -174,12 +188,29 @@ final class VerifiedBody {
     }
   }
 
-  private void checkChecksum(String name, BodyDigest digest, Map<String, String> trailer) {
-    String found = Base64.getEncoder().encodeToString(digest.result().get());
-    if (!found.equals(trailer.getOrDefault(name, request.header(name)))) {
-      throw badDigest(name);
-    }
-    checksums.put(name, found);
+  private void checkChecksums(List<StatedChecksum> ofHead, Map<String, String> trailer) {
+    var stated = new ArrayList<>(ofHead);
+    trailer.forEach((name, value) ->
+        stated.add(
+            StatedChecksum.algorithmOf(name)
+                .filter(checksums::containsKey)
+                .map(algorithm -> new StatedChecksum(algorithm, value))
+                .orElseThrow(() ->
+                    new S3Exception(
+                        400,
+                        "MalformedTrailerError",
+                        "the trailer has %s, but may have only the checksums that x-amz-trailer names; nothing was stored"
+                            .formatted(S3Exception.shown(name))))));
+    checksums.forEach((algorithm, found) -> {
+      Set<String> values =
+          stated.stream()
+              .filter(each -> each.algorithm().equals(algorithm))
+              .map(StatedChecksum::value)
+              .collect(Collectors.toSet());
+      if (!values.equals(Set.of(found))) {
+        throw badDigest(StatedChecksum.PREFIX + algorithm);
+      }
+    });
   }
 
   /** Compares the MD5 of the content, in hexadecimal digits, with the header, if there is one. */
@@ -196,7 +227,7 @@ final class VerifiedBody {
         400, "BadDigest", "the body does not match %s; nothing was stored".formatted(header));
   }
 
-  /** Returns the checksums that were verified, which the reply repeats. */
+  /** Returns the checksums that were verified, by their algorithms. */
   Map<String, String> checksums() {
     return checksums;
   }

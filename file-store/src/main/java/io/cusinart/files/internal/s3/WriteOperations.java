@@ -55,7 +55,10 @@ record WriteOperations(FileStore store) {
             return content.etag();
           });
     }
-    call.body().checksums().forEach(call.reply()::header);
+    call.body()
+        .checksums()
+        .forEach(
+            (algorithm, value) -> call.reply().header(StatedChecksum.PREFIX + algorithm, value));
     call.reply().header("ETag", Preconditions.quote(etag)).send(200);
   }
 

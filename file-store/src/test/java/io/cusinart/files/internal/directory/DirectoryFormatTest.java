@@ -35,6 +35,7 @@ import io.cusinart.files.internal.directory.DirectoryQuery.ListParts;
 import io.cusinart.files.internal.directory.DirectoryQuery.ListUploads;
 import io.cusinart.files.internal.directory.DirectoryQuery.Locate;
 import io.cusinart.files.internal.directory.DirectoryQuery.Lookup;
+import io.cusinart.files.internal.directory.DirectoryQuery.LookupPart;
 import io.cusinart.files.internal.directory.DirectoryQuery.Summarize;
 import io.cusinart.files.internal.directory.DirectoryReply.Allocated;
 import io.cusinart.files.internal.directory.DirectoryReply.Begun;
@@ -141,7 +142,8 @@ final class DirectoryFormatTest {
             new Summarize(),
             new GetKeys(),
             new CheckSameContent(11, 12),
-            new CountLeased()));
+            new CountLeased(),
+            new LookupPart("b", "k", 13, 14, "e")));
   }
 
   @Test

@@ -2,8 +2,10 @@ package io.cusinart.files.internal.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the checksums that follow from those of parts with the checksums of all bytes. */
+/** Compares the checksums of a request to complete an upload with those of the stored bytes. */
 final class ObjectClaimsTest {
 
   private static final String SIZE = "x-amz-mp-object-size";
@@ -39,18 +41,27 @@ final class ObjectClaimsTest {
   }
 
   private static ObjectClaims claims(Map<String, String> headers, List<Map<String, String>> parts) {
-    return new ObjectClaims(S3Request.parse("POST", "/b/k", "", headers), parts);
+    return new ObjectClaims(
+        S3Request.parse("POST", "/b/k", "", headers), new XmlRequest(Map.of(), parts));
   }
 
-  private static String answer(ObjectClaims claims, List<Long> sizes) {
+  private static List<StoredBytes> stored(List<byte[]> parts) {
+    return parts.stream()
+        .map(each ->
+            new StoredBytes(each.length, Map.of(), sink -> sink.update(each, 0, each.length)))
+        .toList();
+  }
+
+  private static String answer(ObjectClaims claims, List<StoredBytes> parts) {
     try {
-      claims.verify(sizes);
-      return claims.isVerifiable() ? "verified" : "unverified";
+      claims.verify(parts);
+      return claims.isEmpty() ? "nothing stated" : "verified";
     } catch (S3Exception refused) {
       return refused.code;
     }
   }
 
+  /** Returns the answer, which must not depend on whether the parts are listed with checksums. */
   private static String answer(String algorithm, String type, String claimed, List<byte[]> parts) {
     var headers =
         Map.of("x-amz-checksum-" + algorithm.toLowerCase(Locale.ROOT), claimed, TYPE, type);
@@ -58,12 +69,15 @@ final class ObjectClaimsTest {
         parts.stream()
             .map(each -> Map.of("Checksum" + algorithm, checksum(algorithm, List.of(each))))
             .toList();
-    return answer(claims(headers, listed), parts.stream().map(each -> (long) each.length).toList());
+    String answer = answer(claims(headers, listed), stored(parts));
+    assertThat(answer(claims(headers, Collections.nCopies(parts.size(), Map.of())), stored(parts)))
+        .isEqualTo(answer);
+    return answer;
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"CRC32", "CRC32C", "CRC64NVME"})
-  void crcOfAllBytesFollowsFromAnyParts(String algorithm) {
+  @ValueSource(strings = {"CRC32", "CRC32C", "CRC64NVME", "MD5", "SHA1", "SHA256", "SHA512"})
+  void checksumOfAllBytesIsVerifiedForAnyParts(String algorithm) {
     for (int i = 0; i < 200; i++) {
       List<byte[]> parts =
           Stream.generate(() -> bytes(random.nextInt(1 << random.nextInt(16))))
@@ -92,33 +106,35 @@ final class ObjectClaimsTest {
   }
 
   @Test
-  void hashOfAllBytesIsNotRefused() {
-    List<byte[]> one = three.subList(0, 1);
+  void listedChecksumOfAPartIsComparedWithTheKeptOneWithoutARead() {
+    var kept = List.of(new StoredBytes(1, Map.of("crc32", "AAAAAQ=="), _ -> fail("a read")));
+    var header = Map.of("x-amz-checksum-crc32", "AAAAAQ==");
 
-    assertThat(answer("SHA256", "FULL_OBJECT", checksum("SHA256", three), three))
-        .isEqualTo("unverified");
-    assertThat(answer("SHA256", "", checksum("SHA256", one), one)).isEqualTo("verified");
+    assertThat(answer(claims(header, List.of(Map.of("ChecksumCRC32", "AAAAAQ=="))), kept))
+        .isEqualTo("verified");
+    assertThat(answer(claims(Map.of(), List.of(Map.of("ChecksumCRC32", "AAAAAg=="))), kept))
+        .isEqualTo("InvalidPart");
+    assertThat(answer(claims(Map.of(), List.of(Map.of("ChecksumCRC32", ""))), kept))
+        .isEqualTo("nothing stated");
   }
 
   @Test
-  void checksumIsVerifiedOnlyIfItIsAHeaderAndEveryPartHasOne() {
-    var header = Map.of("x-amz-checksum-crc32", "AAAAAA==");
-    var part = Map.of("ChecksumCRC32", "AAAAAQ==");
-    var presigned = S3Request.parse("POST", "/b/k", "x-amz-checksum-crc32=AAAAAA%3D%3D", Map.of());
+  void unknownAlgorithmIsRefused() {
+    List<StoredBytes> one = stored(three.subList(0, 1));
 
-    assertThat(claims(header, List.of(part)).isVerifiable()).isTrue();
-    assertThat(claims(header, List.of(part, Map.of())).isVerifiable()).isFalse();
-    assertThat(claims(header, List.of(Map.of("ChecksumCRC32", ""))).isVerifiable()).isFalse();
-    assertThat(claims(Map.of("x-amz-checksum-crc32", ""), List.of(part)).isVerifiable()).isFalse();
-    assertThat(new ObjectClaims(presigned, List.of(part)).isVerifiable()).isFalse();
-    assertThat(answer(claims(header, List.of(Map.of("ChecksumCRC32", "?"))), List.of(1L)))
-        .isEqualTo("InvalidPart");
+    assertThat(answer(claims(Map.of("x-amz-checksum-other", "AA=="), List.of(Map.of())), one))
+        .isEqualTo("NotImplemented");
+    assertThat(answer(claims(Map.of(), List.of(Map.of("ChecksumOTHER", "AA=="))), one))
+        .isEqualTo("NotImplemented");
   }
 
   @Test
   void sizeIsTheSumOfTheParts() {
     List<Map<String, String>> two = List.of(Map.of(), Map.of());
-    List<Long> sizes = List.of(5L << 30, 1L);
+    List<StoredBytes> sizes =
+        Stream.of(5L << 30, 1L)
+            .map(each -> new StoredBytes(each, Map.of(), _ -> fail("a read")))
+            .toList();
 
     assertThat(answer(claims(Map.of(SIZE, "5368709121"), two), sizes)).isEqualTo("verified");
     assertThat(answer(claims(Map.of(SIZE, "0"), two), sizes)).isEqualTo("InvalidRequest");

@@ -1,6 +1,7 @@
 package io.cusinart.files.internal.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,15 +11,19 @@ import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.checksums.DefaultChecksumAlgorithm;
 import software.amazon.awssdk.http.ContentStreamProvider;
@@ -100,6 +105,81 @@ final class SignedRequestsTest {
           .as("%s bytes", at)
           .isInstanceOf(S3Exception.class);
     }
+  }
+
+  private static Map<String, String> signWithUnsignedTrailer() {
+    var request =
+        SdkHttpRequest.builder().method(SdkHttpMethod.PUT).uri("http://127.0.0.1:1/b/k").build();
+    var headers = new HashMap<String, String>();
+    AwsV4HttpSigner.create()
+        .sign(each ->
+            each.identity(AwsCredentialsIdentity.create("key", SECRET))
+                .request(request.copy(it -> it.protocol("https").putHeader("Content-Length", "5")))
+                .payload(ContentStreamProvider.fromUtf8String("hello"))
+                .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
+                .putProperty(AwsV4HttpSigner.REGION_NAME, "anywhere")
+                .putProperty(AwsV4HttpSigner.PAYLOAD_SIGNING_ENABLED, false)
+                .putProperty(AwsV4HttpSigner.CHUNK_ENCODING_ENABLED, true)
+                .putProperty(AwsV4HttpSigner.CHECKSUM_ALGORITHM, DefaultChecksumAlgorithm.CRC32)
+                .putProperty(HttpSigner.SIGNING_CLOCK, Clock.fixed(NOW, ZoneOffset.UTC)))
+        .request()
+        .forEachHeader(
+            (name, values) -> headers.put(name.toLowerCase(Locale.ROOT), String.join(",", values)));
+    return headers;
+  }
+
+  /** The CRC32 of "hello" is NhCmhg==, and that of no bytes AAAAAA==. */
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          x-amz-checksum-crc32=NhCmhg%3D%3D,,,
+          x-amz-checksum-crc32=AAAAAA%3D%3D,,,
+          X-Amz-Checksum-Crc32=AAAAAQ%3D%3D,,,BadDigest
+          x-amz-checksum-crc32=AAAAAQ%3D%3D,x-amz-checksum-crc32:NhCmhg==,,BadDigest
+          x-amz-checksum-other=AA,,,NotImplemented
+          ,x-amz-trailer:x-amz-checksum-crc32,x-amz-checksum-crc32:NhCmhg==,
+          ,x-amz-trailer:x-amz-checksum-crc32,x-amz-checksum-crc32:AAAAAQ==,BadDigest
+          ,x-amz-trailer:x-amz-checksum-crc32,,BadDigest
+          ,x-amz-checksum-crc32:AAAAAQ==,x-amz-checksum-crc32:NhCmhg==,BadDigest
+          ,,x-amz-checksum-crc32:AAAAAQ==,MalformedTrailerError
+          ,x-amz-trailer:content-md5,content-md5:AAAAAQ==,MalformedTrailerError
+          """)
+  void aChecksumIsVerifiedOrRefusedWhereverItIsSent(
+      @Nullable String query,
+      @Nullable String header,
+      @Nullable String trailer,
+      @Nullable String error) {
+    Map<String, String> headers = signWithUnsignedTrailer();
+    var signature =
+        SignatureV4.verify(S3Request.parse("PUT", "/b/k", "", headers), _ -> SECRET, NOW);
+    headers.remove("x-amz-trailer");
+    if (header != null) {
+      headers.put(header.split(":", 2)[0], header.split(":", 2)[1]);
+    }
+    String chunks = "5\r\nhello\r\n0\r\n" + requireNonNullElse(trailer, "") + "\r\n";
+    var rest = new ArrayDeque<>(List.of(chunks.getBytes(UTF_8)));
+    var body =
+        new VerifiedBody(
+            S3Request.parse("PUT", "/b/k", requireNonNullElse(query, ""), headers),
+            Optional.of(signature),
+            () -> requireNonNullElse(rest.poll(), new byte[0]));
+
+    if (error == null) {
+      assertThat(body.readXml(true)).asString(UTF_8).isEqualTo("hello");
+    } else {
+      assertError(error, () -> body.readXml(true));
+    }
+  }
+
+  @Test
+  void aHashOfTheContentIsVerifiedWithoutASignatureOfVersion4() {
+    var request =
+        S3Request.parse("PUT", "/b/k", "", Map.of("x-amz-content-sha256", Signing.sha256("other")));
+    var body = new VerifiedBody(request, Optional.empty(), () -> new byte[0]);
+
+    assertError("XAmzContentSHA256Mismatch", () -> body.readXml(true));
+    assertError("XAmzContentSHA256Mismatch", body::requireEmpty);
   }
 
   @Test
