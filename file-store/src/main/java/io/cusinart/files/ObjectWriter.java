@@ -10,8 +10,8 @@ import java.io.OutputStream;
  * the writer cannot tell whether an exception has closed it. {@link ObjectStore#write(String,
  * String, ObjectContent)} takes care of both.
  *
- * <p>If a task completes with bytes that it has neither committed nor discarded, its program logs
- * one warning.
+ * <p>A writer that is neither committed nor discarded fails its task, or the {@code close} of its
+ * actor or node, unless another write has committed the same object since.
  */
 public abstract class ObjectWriter extends OutputStream {
 
@@ -26,7 +26,7 @@ public abstract class ObjectWriter extends OutputStream {
 
   /**
    * Ends the writing, and publishes nothing. The cluster's store keeps the bytes for a {@link
-   * #commit} until the task's attempt ends or their lease ({@code files.lease}) runs out.
+   * #commit} until the task ends or their lease ({@code files.lease}) runs out.
    */
   @Override
   public abstract void close();

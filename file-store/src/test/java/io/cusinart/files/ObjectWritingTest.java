@@ -10,9 +10,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.api.TaskContext;
-import io.cusinart.core.LogRecorder;
-import io.cusinart.files.internal.text.InputWarning;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +35,6 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The ways to write an object: with a function, with a writer, and with an expected version. */
 @Tag("cluster")
@@ -50,8 +46,6 @@ final class ObjectWritingTest extends ClientOfTwoNodes {
   private static final byte[] EARLIER = "earlier".getBytes(UTF_8);
   private static final byte[] LARGE = randomBytes(600_000);
   private static final Queue<ObjectWriter> ESCAPED = new ConcurrentLinkedQueue<>();
-
-  @RegisterExtension final LogRecorder warnings = new LogRecorder(InputWarning.class.getName());
 
   ObjectWritingTest() throws IOException {
     super(B);
@@ -257,57 +251,14 @@ final class ObjectWritingTest extends ClientOfTwoNodes {
           ESCAPED.addAll(List.of(closed, files.create(B, key)));
           return key;
         };
-    client.engine().submit(leave, "escaped").join();
+    assertThatThrownBy(client.engine().submit(leave, "escaped")::join)
+        .hasMessageContaining("neither committed nor discarded (like 1 more)");
 
     assertThat(ESCAPED)
         .hasSize(2)
         .allSatisfy(
             each -> assertThatThrownBy(each::commit).isInstanceOf(RuntimeFailure.Invalid.class));
     assertThat(store.stat(B, "escaped")).isEmpty();
-  }
-
-  private static String writeAs(String form, TaskContext task) throws IOException {
-    var files = task.service(ObjectStore.class);
-    try (ObjectWriter writer = files.create(B, form)) {
-      writer.write(form.equals("empty") ? new byte[0] : EARLIER);
-      switch (form) {
-        case "committed" -> writer.commit();
-        case "discarded" -> writer.discard();
-        case "replaced" -> files.put(B, form, EARLIER);
-        case "failed" -> throw new IOException("the task fails");
-        case "interrupted" -> Thread.currentThread().interrupt();
-        default -> {}
-      }
-    }
-    return form;
-  }
-
-  @Test
-  void aProgramIsWarnedOnceOfBytesThatACompletedTaskHasNotCommitted() {
-    DistributedComputation<String, String> write = ObjectWritingTest::writeAs;
-    List<String> correct = List.of("committed", "discarded", "replaced", "empty");
-    assertThat(client.engine().mapAll(write, correct)).isEqualTo(correct);
-    // So many short tasks run in batches, in which a completed one follows a failed one.
-    List<String> many =
-        IntStream.range(0, 20_000).mapToObj(n -> n % 200 == 0 ? "failed" : "discarded").toList();
-    try (var outcomes = client.engine().stream(write, many)) {
-      assertThat(outcomes.filter(each -> !each.isCompleted()).count()).isEqualTo(100);
-    }
-    assertThatThrownBy(client.engine().submit(write, "failed")::join)
-        .hasMessageContaining("the task fails");
-    assertThat(warnings.lines()).isEmpty();
-
-    assertThat(client.engine().submit(write, "interrupted").join()).isEqualTo("interrupted");
-    assertThat(warnings.lines())
-        .singleElement()
-        .asString()
-        .contains("7 bytes for [reports/interrupted]");
-    List<String> forgotten = IntStream.range(0, 20).mapToObj(n -> "forgotten/" + n).toList();
-    assertThat(client.engine().mapAll(write, forgotten)).isEqualTo(forgotten);
-    assertThat(warnings.lines()).hasSize(1);
-    assertThat(cluster.node("a").engine().mapAll(write, forgotten)).isEqualTo(forgotten);
-    assertThat(warnings.lines()).hasSize(2);
-    assertThat(store.list(B, "forgotten/")).isEmpty();
   }
 
   @Test

@@ -158,7 +158,11 @@ public final class LocalCluster implements AutoCloseable {
     return nodes;
   }
 
-  /** Closes all nodes in reverse order. */
+  /**
+   * Closes all nodes in reverse order.
+   *
+   * @throws RuntimeFailure.Invalid afterwards, as {@link Cusinart#close} does
+   */
   @Override
   public void close() {
     if (nodes.size() > 1) {
@@ -166,6 +170,8 @@ public final class LocalCluster implements AutoCloseable {
       nodes.forEach(node -> node.running().skipLastReplies());
       nodes.forEach(node -> node.running().services().onClusterClosing());
     }
-    nodes.reversed().forEach(Cusinart::close);
+    nodes.reversed().forEach(node -> node.running().close());
+    // Only now may a node report what was left unfinished.
+    nodes.forEach(Cusinart::close);
   }
 }

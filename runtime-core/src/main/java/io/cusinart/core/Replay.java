@@ -103,15 +103,22 @@ public final class Replay {
             "task %s cannot be replayed here: %s; put the build with which it ran on the class path, or pass it with --lib; an edit must keep the lambdas of a class and the components of a record"
                 .formatted(task(), other.problem()));
       }
-      if (computation instanceof SharingComputation<?> sharing) {
-        Object result = execute(sharing.body(), input, context);
-        return result instanceof Parts<?> lazy ? evaluate(lazy) : result;
-      }
-      return computation instanceof KeyedComputation<?>(var body)
-              && input instanceof KeyedInput<?> keyed
-          ? execute(body, keyed.input(), context)
-          : execute((DistributedComputation<?, ?>) requireNonNull(computation), input, context);
+      Object result = executeBody(requireNonNull(computation), input, context);
+      context.requireFinished();
+      return result;
     }
+  }
+
+  private @Nullable Object executeBody(
+      Object computation, @Nullable Object input, ReplayContext context) throws Exception {
+    if (computation instanceof SharingComputation<?> sharing) {
+      Object result = execute(sharing.body(), input, context);
+      return result instanceof Parts<?> lazy ? evaluate(lazy) : result;
+    }
+    return computation instanceof KeyedComputation<?>(var body)
+            && input instanceof KeyedInput<?> keyed
+        ? execute(body, keyed.input(), context)
+        : execute((DistributedComputation<?, ?>) computation, input, context);
   }
 
   private List<RecordedResults.Part> requireRecordedResults() {

@@ -9,6 +9,7 @@ import io.cusinart.api.TaskId;
 import io.cusinart.api.internal.ComputationCopier;
 import io.cusinart.api.internal.TaskMemory;
 import io.cusinart.api.state.StateManager;
+import io.cusinart.core.execution.AttemptScopes;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.internal.code.WorkerValues;
 import io.cusinart.core.internal.debug.TaskRecording;
@@ -35,6 +36,7 @@ final class ReplayContext implements TaskContext, AutoCloseable {
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
   private final Instant deadline = Instant.now().plus(Duration.ofDays(1));
   private final WorkerValues values = new WorkerValues();
+  private final AttemptScopes views = new AttemptScopes();
   private @Nullable LocalCluster cluster;
 
   /**
@@ -110,7 +112,12 @@ final class ReplayContext implements TaskContext, AutoCloseable {
             ? "replicated state is empty, because it belongs to a new local node"
             : "the service %s has none of the cluster's data, because it belongs to a new local node"
                 .formatted(type.getSimpleName()));
-    return cluster().service(type);
+    return type.cast(views.viewOf(cluster().service(type)));
+  }
+
+  /** Fails a body that has returned with unfinished work, as its worker did. */
+  void requireFinished() {
+    views.onTaskEnd(true);
   }
 
   /** Values are not recorded, because they may be secrets. The task gets those of this process. */
@@ -147,6 +154,7 @@ final class ReplayContext implements TaskContext, AutoCloseable {
 
   @Override
   public synchronized void close() {
+    views.close();
     values.close();
     if (cluster != null) {
       cluster.close();

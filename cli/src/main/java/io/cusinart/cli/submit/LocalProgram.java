@@ -7,6 +7,7 @@ import io.cusinart.cli.options.ProgramFailure;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.code.BuildClassLoader;
+import io.cusinart.core.internal.exit.OpenNodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.reflect.InvocationTargetException;
@@ -114,7 +115,15 @@ record LocalProgram(MainMethod main, List<Path> classPath, ClassLoader loader) {
   /** Runs the main method, and returns the exit status. Blocks until the program has ended. */
   int run(List<String> arguments, PrintWriter err) throws InterruptedException {
     ProgramLogging.enable(loader);
-    return ProgramThreads.run(() -> invoke(arguments, err), err);
+    try (var open = OpenNodes.track()) {
+      int status = ProgramThreads.run(() -> invoke(arguments, err), err);
+      List<String> lost = open.abandonUnfinished();
+      if (status != ExitStatus.DONE || lost.isEmpty()) {
+        return status;
+      }
+      lost.forEach(each -> err.println("cusinart submit: " + each));
+      return ExitStatus.FAILED;
+    }
   }
 
   /** Tests if the JVM is stopping, as after Ctrl-C, which cancels the program's tasks. */

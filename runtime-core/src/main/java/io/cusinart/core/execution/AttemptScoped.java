@@ -1,6 +1,7 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.core.services.Registration;
+import java.util.Optional;
 
 /**
  * A service that hands out resources, such as streams, which must not outlive the attempt of the
@@ -15,10 +16,25 @@ public interface AttemptScoped {
   Registration openScope();
 
   /**
-   * Tells the object of an attempt that the body of a task has ended, on its thread and before its
-   * result is sent. An attempt may run several tasks in turn. May block.
+   * Gives up what was begun through this object and has not been finished, such as an object
+   * without a commit. An attempt calls this after each of its tasks, and an actor or a node when it
+   * is closed. Does not block.
    *
-   * @param completed whether the body has returned, and was not cancelled
+   * @return a message that names what is lost, and the fix; empty if nothing is
    */
-  default void onTaskEnd(boolean completed) {}
+  default Optional<String> abandonUnfinished() {
+    return Optional.empty();
+  }
+
+  /** Calls {@link #abandonUnfinished} on all objects that have it, and returns the first loss. */
+  static Optional<String> abandonAll(Iterable<?> objects) {
+    Optional<String> first = Optional.empty();
+    for (Object each : objects) {
+      if (each instanceof AttemptScoped scoped) {
+        Optional<String> lost = scoped.abandonUnfinished();
+        first = first.isPresent() ? first : lost;
+      }
+    }
+    return first;
+  }
 }

@@ -1,16 +1,18 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.Registration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * The views of {@link AttemptScoped} services and the other resources that end with one attempt.
  * Thread-safe.
  */
-final class AttemptScopes {
+public final class AttemptScopes implements Registration {
 
   /** Replaced on each change, since most attempts have none. */
   private volatile Map<AttemptScoped, Registration> opened = Map.of();
@@ -18,6 +20,12 @@ final class AttemptScopes {
   private Set<Runnable> endActions = Set.of();
   private boolean closed;
   private volatile boolean viewsKept;
+
+  /** The scopes that own what the attempt's thread opens: these, or those of an actor it calls. */
+  private volatile AttemptScopes owner = this;
+
+  /** Creates scopes without views. */
+  public AttemptScopes() {}
 
   /** Adds an action for {@link #close}, or runs it if that was called. Returns its removal. */
   Registration onClose(Runnable action) {
@@ -56,7 +64,7 @@ final class AttemptScopes {
   }
 
   /** Returns the attempt's view of a service, or the service itself if it has no views. */
-  Object viewOf(Object service) {
+  public Object viewOf(Object service) {
     return service instanceof AttemptScoped scoped ? open(scoped) : service;
   }
 
@@ -67,18 +75,32 @@ final class AttemptScopes {
     return view;
   }
 
-  /** Tells the views of the end of a task, unless they outlast the attempt. */
-  void onTaskEnd(boolean completed) {
+  /** Returns the view of the task or actor that runs on the attempt's thread. */
+  Object viewOfOwner(AttemptScoped service) {
+    return owner.open(service);
+  }
+
+  /**
+   * Gives up what a task has left unfinished, unless the views outlast the attempt.
+   *
+   * @param completed whether the body has returned, and was not cancelled
+   * @throws RuntimeFailure.Invalid if the task has completed, and something is lost
+   */
+  public void onTaskEnd(boolean completed) {
     if (!opened.isEmpty() && !viewsKept) {
-      for (Registration each : opened.values()) {
-        if (each instanceof AttemptScoped view) {
-          view.onTaskEnd(completed);
-        }
+      Optional<String> lost = abandonUnfinished();
+      if (completed && lost.isPresent()) {
+        throw new RuntimeFailure.Invalid(lost.get());
       }
     }
   }
 
-  void close() {
+  private Optional<String> abandonUnfinished() {
+    return AttemptScoped.abandonAll(opened.values());
+  }
+
+  @Override
+  public void close() {
     Set<Runnable> actions = takeEndActions();
     if (!actions.isEmpty()) {
       actions.forEach(Runnable::run);
@@ -89,9 +111,33 @@ final class AttemptScopes {
   }
 
   /** Lets the views outlast the attempt, until the result is closed. */
-  Registration keepViews() {
+  Kept keepViews() {
     viewsKept = true;
-    return this::closeViews;
+    return new Kept();
+  }
+
+  /** The views that an actor has kept from the attempt of its factory. Thread-safe. */
+  public final class Kept implements Registration {
+
+    private Kept() {}
+
+    /** Makes these the views of the calling thread's attempt, which runs calls of the actor. */
+    public void useForCaller() {
+      BodyThreads.scopesOfCaller().ifPresent(calls -> calls.owner = AttemptScopes.this);
+    }
+
+    /** Gives up what is unfinished, and throws {@link RuntimeFailure.Invalid} if that loses any. */
+    public void requireFinished() {
+      abandonUnfinished()
+          .ifPresent(lost -> {
+            throw new RuntimeFailure.Invalid(lost);
+          });
+    }
+
+    @Override
+    public void close() {
+      closeViews();
+    }
   }
 
   private void closeViews() {

@@ -1,7 +1,8 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.protocol.Reply;
-import io.cusinart.core.services.Registration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,8 +69,28 @@ public final class BodyThreads {
    * Lets what the calling body opens through its services, such as the streams of the file store,
    * stay open until the result is closed.
    */
-  public static Registration keepServices() {
-    return BODY.get() instanceof TaskAttempt attempt ? attempt.body().views.keepViews() : () -> {};
+  public static AttemptScopes.Kept keepServices() {
+    return scopesOfCaller().orElseGet(AttemptScopes::new).keepViews();
+  }
+
+  /** Returns the view that the calling task or actor has of a service; empty on other threads. */
+  public static Optional<Object> viewOfCaller(AttemptScoped service) {
+    return scopesOfCaller().map(scopes -> scopes.viewOfOwner(service));
+  }
+
+  /**
+   * Keeps the result of the calling body from being stored if its task is going to fail.
+   *
+   * @throws RuntimeFailure.Invalid if the body has left something unfinished
+   */
+  public static void requireFinished() {
+    scopesOfCaller().ifPresent(scopes -> scopes.onTaskEnd(true));
+  }
+
+  static Optional<AttemptScopes> scopesOfCaller() {
+    return BODY.get() instanceof TaskAttempt attempt
+        ? Optional.of(attempt.body().views)
+        : Optional.empty();
   }
 
   /** Describes an exception as if the body that the calling thread runs had thrown it. */

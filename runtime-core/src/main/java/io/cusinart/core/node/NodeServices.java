@@ -5,6 +5,7 @@ import io.cusinart.api.KeyOwners;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.console.Configurators;
 import io.cusinart.core.events.EventDetails;
+import io.cusinart.core.execution.AttemptScoped;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskScope;
@@ -250,7 +251,15 @@ public final class NodeServices implements KernelServices, ActorAccess {
 
   @Override
   public <T> Registration provide(Class<T> type, T service) {
+    if (service instanceof AttemptScoped scoped) {
+      shutdown.watch(scoped);
+    }
     return rejoinState.services().provide(type, service);
+  }
+
+  /** Gives up what the program has left unfinished, and describes the loss once. */
+  public Optional<String> abandonUnfinished() {
+    return shutdown.abandonUnfinished();
   }
 
   @Override

@@ -2,11 +2,13 @@ package io.cusinart.core.node;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.internal.IsolatedComputation;
+import io.cusinart.core.execution.AttemptScoped;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.SystemExitCall;
 import io.cusinart.core.internal.exit.ExitSignal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -58,6 +60,7 @@ final class NodeShutdown {
   private final CountDownLatch done = new CountDownLatch(1);
   private final List<Runnable> closeActions = new CopyOnWriteArrayList<>();
   private final List<BooleanSupplier> delays = new CopyOnWriteArrayList<>();
+  private final List<AttemptScoped> scopedServices = new CopyOnWriteArrayList<>();
   private final Thread hook = new Thread(this::onJvmEnd, "cusinart-exit-watch");
   private volatile Runnable beforeServices = () -> {};
   private boolean exitSeen;
@@ -137,6 +140,16 @@ final class NodeShutdown {
     beforeServices = action;
   }
 
+  /** Adds a service whose unfinished work is reported at the end, even if it has stopped then. */
+  void watch(AttemptScoped service) {
+    scopedServices.add(service);
+  }
+
+  /** Gives up what the program has left unfinished, and describes the loss once. */
+  Optional<String> abandonUnfinished() {
+    return AttemptScoped.abandonAll(scopedServices);
+  }
+
   /** Registers the shutdown hook of the JVM. {@link #removeExitHook} removes it. */
   void addExitHook() {
     Runtime.getRuntime().addShutdownHook(hook);
@@ -156,6 +169,8 @@ final class NodeShutdown {
       close();
     } else if (components().settings().kernel().cluster().leaveOnExit()) {
       leaveOnExit();
+      abandonUnfinished()
+          .ifPresent(lost -> LOG.error("Node [{}] ends with unfinished work: {}", name(), lost));
     }
   }
 

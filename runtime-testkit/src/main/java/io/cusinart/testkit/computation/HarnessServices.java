@@ -3,6 +3,7 @@ package io.cusinart.testkit.computation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import io.cusinart.core.execution.AttemptScopes;
 import io.cusinart.core.internal.code.WorkerValues;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.program.ProgramEnvironment;
@@ -39,6 +40,7 @@ final class HarnessServices implements AutoCloseable {
 
   private final Given given;
   private final WorkerValues values = new WorkerValues();
+  private final AttemptScopes views = new AttemptScopes();
   private @Nullable LocalCluster cluster;
 
   HarnessServices(Given given) {
@@ -50,7 +52,14 @@ final class HarnessServices implements AutoCloseable {
         given
             .objects()
             .getOrDefault(type, type == PerWorker.Store.class ? values.storeOf(0) : null);
-    return object != null ? type.cast(object) : given.node().orElseGet(this::ownNode).service(type);
+    return type.cast(
+        views.viewOf(
+            object != null ? object : given.node().orElseGet(this::ownNode).service(type)));
+  }
+
+  /** Fails a body that has returned with unfinished work, as a worker does. */
+  void requireFinished() {
+    views.onTaskEnd(true);
   }
 
   private synchronized KernelServices ownNode() {
@@ -62,6 +71,7 @@ final class HarnessServices implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    views.close();
     values.close();
     if (cluster != null) {
       cluster.close();

@@ -161,6 +161,7 @@ public final class TaskHarness<I, O> {
     byte[] encodedInput = codec.encode(input);
     var context = new HarnessContext(attempt, deadline, cancelAtCheck, services.engine(), ofRun);
     byte[] result = codec.encode(execute(codec, body, encodedInput, context));
+    ofRun.requireFinished();
     return new TaskRun<>(
         read(codec, result),
         computation.estimateCost(input),

@@ -107,6 +107,9 @@ final class NodeLifecycle implements SmartLifecycle {
       if (current != null) {
         current.close();
       }
+    } catch (RuntimeFailure.Invalid unfinished) {
+      // Spring would only warn of it, and a failed start must keep its own exception.
+      LOG.error("The application ends with unfinished work: {}", unfinished.getMessage());
     } finally {
       node = null;
       transition.unlock();

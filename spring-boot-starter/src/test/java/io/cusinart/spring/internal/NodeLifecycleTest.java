@@ -10,9 +10,13 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.LogRecorder;
+import io.cusinart.core.execution.AttemptScoped;
+import io.cusinart.core.services.Registration;
 import io.cusinart.spring.CusinartCustomizer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -20,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
@@ -111,6 +116,33 @@ final class NodeLifecycleTest {
     public void destroy() {
       events.add("destroy");
     }
+  }
+
+  /** A service with unfinished work, like the file store with an object that lacks its commit. */
+  private static final class Unfinished implements AttemptScoped {
+    @Override
+    public Registration openScope() {
+      return () -> {};
+    }
+
+    @Override
+    public Optional<String> abandonUnfinished() {
+      return Optional.of("[reports/total] is lost");
+    }
+  }
+
+  @RegisterExtension final LogRecorder log = new LogRecorder(NodeLifecycle.class.getName());
+
+  @Test
+  void unfinishedWorkIsLoggedAsAnErrorWhenTheApplicationEnds() {
+    application.run(context -> {
+      var _ = node.join().services().provide(Unfinished.class, new Unfinished());
+
+      context.close();
+
+      assertThat(node.join().closed()).isTrue();
+      assertThat(log.lines()).singleElement().asString().contains("[reports/total] is lost");
+    });
   }
 
   @Test

@@ -10,7 +10,6 @@ import io.cusinart.files.internal.directory.RefusedException;
 import io.cusinart.files.internal.directory.WriteCondition;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * The writer of a {@link ClusterObjectStore}. Closing it sends nothing and only ends the renewal of
@@ -30,29 +29,23 @@ final class ClusterObjectWriter extends ObjectWriter {
   private final String bucket;
   private final String key;
   private final ContentWriter content;
-  private final Set<Registration> openStreams;
-  private final UncommittedWrites uncommitted;
+  private final ClusterObjectStore owner;
   private final UncommittedWrites.Write write;
   private final Registration asStream = this::discard;
   private volatile State state = State.OPEN;
-  private long size;
+  private volatile UncommittedWrites uncommitted;
 
-  /** Begins a write, and adds it to the open streams and uncommitted writes of its owner. */
-  ClusterObjectWriter(
-      FileStore store,
-      String bucket,
-      String key,
-      Set<Registration> openStreams,
-      UncommittedWrites uncommitted) {
+  /** Begins a write, and adds it to the open streams of its owner. */
+  ClusterObjectWriter(ClusterObjectStore owner, String bucket, String key) {
     ObjectNames.checkKey(key);
-    this.store = store;
+    this.owner = owner;
+    this.store = owner.fileStore();
     this.bucket = bucket;
     this.key = key;
     this.content = store.writePatiently(bucket);
-    this.openStreams = openStreams;
-    this.uncommitted = uncommitted;
+    this.uncommitted = owner.uncommitted;
     this.write = new UncommittedWrites.Write(bucket + "/" + key, content.lease()::release);
-    openStreams.add(asStream);
+    owner.streams.add(asStream);
   }
 
   /** Makes this a writer whose commit is left to the program. */
@@ -73,8 +66,7 @@ final class ClusterObjectWriter extends ObjectWriter {
     try {
       requireOpen();
       content.write(bytes, offset, length);
-      size += length;
-      write.setBytes(size);
+      write.onBytes();
       written = true;
     } catch (RefusedException refused) {
       throw refused.toFailure();
@@ -92,7 +84,7 @@ final class ClusterObjectWriter extends ObjectWriter {
           "[%s] was committed before this write, and lacks its bytes; close every wrapper before the commit"
               .formatted(write.name()));
     }
-    if (state != State.OPEN) {
+    if (state != State.OPEN || write.isReleased()) {
       throw ended();
     }
   }
@@ -118,7 +110,8 @@ final class ClusterObjectWriter extends ObjectWriter {
           content.commit(
               chunks -> store.commitPatiently(bucket, key, chunks, List.of(), condition));
       state = State.COMMITTED;
-      uncommitted.onCommitted(write);
+      owner.uncommitted.onCommitted(write);
+      owner.uncommittedOfCaller().onCommitted(write);
       return entry;
     } finally {
       discard();
@@ -133,8 +126,14 @@ final class ClusterObjectWriter extends ObjectWriter {
   public synchronized void close() {
     if (state == State.OPEN) {
       state = State.CLOSED;
-      openStreams.remove(asStream);
+      owner.streams.remove(asStream);
       content.lease().close();
+      // A task that closes a writer of its node, as one of a bean, must commit it too.
+      UncommittedWrites ofCaller = owner.uncommittedOfCaller();
+      if (!ofCaller.equals(uncommitted) && uncommitted.remove(write)) {
+        uncommitted = ofCaller;
+        ofCaller.add(write);
+      }
     }
   }
 
@@ -143,8 +142,8 @@ final class ClusterObjectWriter extends ObjectWriter {
     if (!hasEnded()) {
       state = State.DISCARDED;
     }
-    openStreams.remove(asStream);
-    uncommitted.remove(write);
+    owner.streams.remove(asStream);
+    boolean _ = uncommitted.remove(write);
     content.close();
   }
 }

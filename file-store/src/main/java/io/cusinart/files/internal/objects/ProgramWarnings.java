@@ -67,18 +67,6 @@ final class ProgramWarnings implements AutoCloseable {
     return task == null ? this::logOnce : warning -> sendOnce(origin.programOf(task), warning);
   }
 
-  /** Warns the program of the calling task, whose body may have returned with an interrupt set. */
-  void sendAtEndOfTask(InputWarning warning) {
-    boolean interrupted = Thread.interrupted();
-    try {
-      ofCaller().accept(warning);
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
-  }
-
   /** Waits for the reply, so that the program cannot end before it has the warning. */
   private void sendOnce(long program, InputWarning warning) {
     var members = node.membership().now();

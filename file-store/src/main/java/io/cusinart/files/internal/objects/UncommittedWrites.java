@@ -1,18 +1,19 @@
 package io.cusinart.files.internal.objects;
 
 import io.cusinart.core.services.Registration;
-import io.cusinart.files.internal.text.InputWarning;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The latest writers of an attempt or a program that may still commit. It refers to no buffer, so
- * an abandoned writer is garbage. The chunks of one that it forgets expire with their lease.
- * Thread-safe.
+ * The writers of a task, an actor or a program that have neither committed nor discarded. It refers
+ * to no buffer, so an abandoned writer is garbage. Those before the latest are only counted, and
+ * their chunks expire with their lease. Thread-safe.
  */
-final class UncommittedWrites implements Registration {
+final class UncommittedWrites {
 
   static final int MAX_WRITES = 1_000;
 
@@ -21,11 +22,13 @@ final class UncommittedWrites implements Registration {
 
     private final String name;
     private final Registration chunks;
-    private volatile long bytes;
     private volatile boolean released;
 
-    /** True if the lack of a commit is no mistake, or has been reported. */
-    private boolean excused;
+    /** True if another write has committed the object since this one got its last bytes. */
+    private volatile boolean superseded;
+
+    /** The counter that stands for this write, once it is not among the latest. */
+    private @Nullable AtomicInteger countedIn;
 
     /** Creates a write to {@code BUCKET/KEY}, whose chunks the registration releases. */
     Write(String name, Registration chunks) {
@@ -37,8 +40,8 @@ final class UncommittedWrites implements Registration {
       return name;
     }
 
-    void setBytes(long total) {
-      bytes = total;
+    void onBytes() {
+      superseded = false;
     }
 
     boolean isReleased() {
@@ -47,50 +50,60 @@ final class UncommittedWrites implements Registration {
   }
 
   private final SequencedSet<Write> writes = new LinkedHashSet<>();
+  private AtomicInteger earlier = new AtomicInteger();
 
   synchronized void add(Write write) {
     writes.add(write);
     if (writes.size() > MAX_WRITES) {
-      writes.removeFirst();
+      Write oldest = writes.removeFirst();
+      if (!oldest.superseded) {
+        oldest.countedIn = earlier;
+        earlier.incrementAndGet();
+      }
     }
   }
 
-  synchronized void remove(Write write) {
-    writes.remove(write);
+  /** Removes a write, and returns whether it was here. */
+  synchronized boolean remove(Write write) {
+    AtomicInteger counter = write.countedIn;
+    if (counter == null) {
+      return writes.remove(write);
+    }
+    write.countedIn = null;
+    counter.decrementAndGet();
+    return true;
   }
 
-  /** Excuses the other writes to the same object, which the task has given up for this one. */
+  /** Excuses the other writes to the same object, which the program has given up for this one. */
   synchronized void onCommitted(Write write) {
-    writes.forEach(each -> each.excused |= each.name.equals(write.name));
+    writes.stream()
+        .filter(each -> each.name.equals(write.name))
+        .forEach(each -> each.superseded = true);
   }
 
-  /** Returns the warning for a task that ends now, and excuses its writes for later tasks. */
-  synchronized Optional<InputWarning> takeWarning() {
-    Optional<Write> lost =
-        writes.stream().filter(each -> each.bytes > 0 && !each.excused).findFirst();
-    writes.forEach(each -> each.excused = true);
-    return lost.map(UncommittedWrites::warningOf);
-  }
-
-  private static InputWarning warningOf(Write lost) {
-    return new InputWarning(
-        "uncommitted",
-        "A task has completed without committing %s bytes for [%s], so they are not stored; use ObjectStore.write(bucket, key, out -> ...), or end the ObjectWriter with commit() or discard()"
-            .formatted(lost.bytes, lost.name));
-  }
-
-  /** Releases the chunks of all writes. */
-  @Override
-  public void close() {
-    for (Write each : takeAll()) {
+  /** Releases the chunks of all writes, and returns the message for the objects that are lost. */
+  Optional<String> abandon() {
+    List<Write> all;
+    int unnamed;
+    synchronized (this) {
+      all = List.copyOf(writes);
+      unnamed = earlier.get();
+      writes.clear();
+      earlier = new AtomicInteger();
+    }
+    for (Write each : all) {
       each.released = true;
       each.chunks.close();
     }
+    List<String> lost = all.stream().filter(each -> !each.superseded).map(Write::name).toList();
+    int count = lost.size() + unnamed;
+    return count == 0 ? Optional.empty() : Optional.of(describe(lost, count));
   }
 
-  private synchronized List<Write> takeAll() {
-    List<Write> all = List.copyOf(writes);
-    writes.clear();
-    return all;
+  private static String describe(List<String> names, int count) {
+    return "%s was neither committed nor discarded%s, so it is not stored; end each ObjectWriter with commit() or discard(), or use ObjectStore.write(bucket, key, out -> ...)"
+        .formatted(
+            names.isEmpty() ? "an object" : "the object [" + names.getFirst() + "]",
+            count > 1 ? " (like " + (count - 1) + " more)" : "");
   }
 }

@@ -237,9 +237,11 @@ public final class BlockService implements InputLoader {
         try (var _ = parts.elements()) {
           writer.writeParts(parts);
         }
+        BodyThreads.requireFinished();
         return writer.publish(true, null, isSpilling());
       }
       byte[] small = writer.writeWhole(result);
+      BodyThreads.requireFinished();
       return writer.publish(false, small, isSpilling());
     } catch (ResultWriter.UnencodableException | StoreFullException refused) {
       return new UnstorableResult(String.valueOf(refused.getMessage()));

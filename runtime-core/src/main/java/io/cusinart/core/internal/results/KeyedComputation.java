@@ -104,6 +104,7 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
       // The body may have returned early, with a result that must not become permanent.
       throw new CancellationException("the task was cancelled");
     }
+    BodyThreads.requireFinished();
     try {
       byte[] own = node.objects().encode(result);
       byte[] winner = putIfAbsent(keyed.key(), own, task, store, node);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.actors.ActorHandle;
+import io.cusinart.core.execution.AttemptScopes;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.internal.exit.ExitError;
@@ -13,7 +14,6 @@ import io.cusinart.core.internal.spawned.ActorTask.Results;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.PeerId;
-import io.cusinart.core.services.Registration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -40,7 +40,7 @@ final class HostedActor {
   private final UserObjectCodec codec;
   private final TaskScope.@Nullable Build build;
   private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
-  private final Registration services = BodyThreads.keepServices();
+  private final AttemptScopes.Kept services = BodyThreads.keepServices();
   private final ReentrantLock turn = new ReentrantLock(true);
 
   /** Guarded by the turn. */
@@ -81,6 +81,7 @@ final class HostedActor {
   Results call(List<byte[]> calls, TaskContext task, Runnable onClose) throws InterruptedException {
     var values = new ArrayList<byte[]>();
     Failure failure = null;
+    services.useForCaller();
     try {
       boolean open = beginTurn();
       long startNanos = System.nanoTime();
@@ -143,6 +144,9 @@ final class HostedActor {
     object = null;
     if (closing instanceof AutoCloseable closeable) {
       closeable.close();
+    }
+    if (closing != null) {
+      services.requireFinished();
     }
   }
 
