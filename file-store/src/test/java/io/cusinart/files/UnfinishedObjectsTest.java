@@ -144,7 +144,9 @@ final class UnfinishedObjectsTest extends ClientOfTwoNodes {
     PerWorker<AtomicReference<ObjectStore>> kept = PerWorker.of(AtomicReference::new);
     DistributedComputation<String, String> write =
         (form, task) -> {
-          kept.get(task).compareAndSet(null, task.service(ObjectStore.class));
+          if (kept.get(task).get() == null) {
+            kept.get(task).set(task.service(ObjectStore.class));
+          }
           return writeAs(form, requireNonNull(kept.get(task).get()));
         };
 

@@ -10,7 +10,6 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
-import io.cusinart.core.LogRecorder;
 import io.cusinart.core.execution.AttemptScoped;
 import io.cusinart.core.services.Registration;
 import io.cusinart.spring.CusinartCustomizer;
@@ -24,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
@@ -34,6 +33,8 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.SmartLifecycle;
 
 /** The start and the end of an application's node. */
@@ -131,17 +132,16 @@ final class NodeLifecycleTest {
     }
   }
 
-  @RegisterExtension final LogRecorder log = new LogRecorder(NodeLifecycle.class.getName());
-
   @Test
-  void unfinishedWorkIsLoggedAsAnErrorWhenTheApplicationEnds() {
+  @ExtendWith(OutputCaptureExtension.class)
+  void unfinishedWorkIsLoggedAsAnErrorWhenTheApplicationEnds(CapturedOutput output) {
     application.run(context -> {
       var _ = node.join().services().provide(Unfinished.class, new Unfinished());
 
       context.close();
 
       assertThat(node.join().closed()).isTrue();
-      assertThat(log.lines()).singleElement().asString().contains("[reports/total] is lost");
+      assertThat(output.getAll()).contains("ends with unfinished work: [reports/total] is lost");
     });
   }
 
