@@ -90,9 +90,16 @@ public final class AttemptScopes implements Registration {
     if (!opened.isEmpty() && !viewsKept) {
       Optional<String> lost = abandonUnfinished();
       if (completed && lost.isPresent()) {
-        throw new RuntimeFailure.Invalid(lost.get());
+        throw failureOf(lost.get());
       }
     }
+  }
+
+  /** The program's code has returned, so a stack trace would blame a frame of the worker. */
+  private static RuntimeFailure failureOf(String lost) {
+    var failure = new RuntimeFailure.Invalid(lost);
+    failure.setStackTrace(new StackTraceElement[0]);
+    return failure;
   }
 
   private Optional<String> abandonUnfinished() {
@@ -130,7 +137,7 @@ public final class AttemptScopes implements Registration {
     public void requireFinished() {
       abandonUnfinished()
           .ifPresent(lost -> {
-            throw new RuntimeFailure.Invalid(lost);
+            throw failureOf(lost);
           });
     }
 
