@@ -92,6 +92,7 @@ public final class Replay {
     codec.allowBuildClassesWhen(() -> true);
     try (var results = new RecordedResults(parts, recording.shared(), codec);
         var context = new ReplayContext(recording, results.memory(), differences)) {
+      context.reportEnvironment();
       codec.useStore(new RecordedStore(codec, results));
       Object computation;
       Object input;

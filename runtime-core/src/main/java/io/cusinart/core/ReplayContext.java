@@ -104,7 +104,9 @@ final class ReplayContext implements TaskContext, AutoCloseable {
       return type.cast(memory);
     }
     if (type == ProgramEnvironment.class) {
-      reportEnvironment();
+      if (dependencies == null) {
+        report("the program's system properties and environment variables are missing");
+      }
       return type.cast(ProgramEnvironment.EMPTY);
     }
     report(
@@ -121,13 +123,13 @@ final class ReplayContext implements TaskContext, AutoCloseable {
   }
 
   /** Values are not recorded, because they may be secrets. The task gets those of this process. */
-  private void reportEnvironment() {
+  void reportEnvironment() {
     if (dependencies == null) {
-      report("the program's system properties and environment variables are missing");
       return;
     }
     dependencies.properties().stream()
-        .filter(name -> System.getProperty(name) == null)
+        // The runtime's settings include those that options of submit stand for.
+        .filter(name -> !name.startsWith("cusinart") && System.getProperty(name) == null)
         .map("the program's system property %1$s is missing; pass it with -D%1$s=VALUE"::formatted)
         .forEach(this::report);
     dependencies.variables().stream()

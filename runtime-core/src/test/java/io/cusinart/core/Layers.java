@@ -24,7 +24,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("internal.history", "internal.memory", "internal.restarts"),
           Set.of("actors", "internal.debug"),
           Set.of("engine", "routing", "internal.code"),
-          Set.of("internal.lineage", "internal.fallback"),
+          Set.of("internal.lineage", "internal.fallback", "internal.environment"),
           Set.of("internal.blocks"),
           Set.of("shared", "jobs", "internal.plugins", "internal.results", "internal.spawned"),
           Set.of("submission", "execution"),
