@@ -42,7 +42,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("settings", "internal.mailbox"),
           Set.of("services", "json", "internal.files", "internal.exit", "internal.values"),
           Set.of("records", "program", "internal.heap", "internal.schemas"),
-          Set.of("internal.records", "internal.retries"),
+          Set.of("internal.records", "internal.retries", "internal.objects"),
           Set.of("internal.libraries"));
 
   private final String root;

@@ -1,6 +1,7 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.objects.ImmutabilityCache;
 import io.cusinart.core.records.UnknownComponents;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.ObjectCodec;
@@ -10,7 +11,6 @@ import io.cusinart.sharding.entity.EntityStateCodec.Loaded;
 import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreOperation.Commit;
 import io.cusinart.sharding.entity.StoreReply.State;
-import io.cusinart.sharding.internal.objects.ImmutabilityCache;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;

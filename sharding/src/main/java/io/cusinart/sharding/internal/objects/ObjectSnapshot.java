@@ -2,18 +2,17 @@ package io.cusinart.sharding.internal.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cusinart.sharding.internal.objects.ObjectLayout.Fixed;
-import io.cusinart.sharding.internal.objects.ObjectLayout.Flat;
-import io.cusinart.sharding.internal.objects.ObjectLayout.Holder;
-import io.cusinart.sharding.internal.objects.ObjectLayout.Leaf;
-import java.lang.reflect.Array;
+import io.cusinart.core.internal.objects.ImmutabilityCache;
+import io.cusinart.core.internal.objects.ObjectLayout;
+import io.cusinart.core.internal.objects.ObjectLayout.Fixed;
+import io.cusinart.core.internal.objects.ObjectLayout.Flat;
+import io.cusinart.core.internal.objects.ObjectLayout.Holder;
+import io.cusinart.core.internal.objects.ObjectLayout.Leaf;
+import io.cusinart.core.internal.objects.ObjectLayouts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the object
  */
 public final class ObjectSnapshot<T> {
-
-  /** Copying this many numbers of an array is counted like reading one reference. */
-  private static final int NUMBERS_PER_PART = 16;
 
   /** Later objects are tested only if they are large, since a failed test reads them twice. */
   private static final int MAX_SMALL_TESTS = 64;
@@ -89,7 +85,7 @@ public final class ObjectSnapshot<T> {
       long count = 0;
       for (int i = 0; i < order.size(); i++) {
         Node node = order.get(i);
-        long size = sizeOf(node.value);
+        long size = ObjectLayouts.sizeOf(node.value);
         if (count + size > maxParts) {
           return false;
         }
@@ -100,18 +96,6 @@ public final class ObjectSnapshot<T> {
     } catch (RuntimeException | LinkageError _) { // a stale view, or a field of a missing class
       return false;
     }
-  }
-
-  /** Returns the number of parts of a container without reading them, and else 0. */
-  static long sizeOf(Object value) {
-    return switch (value) {
-      case Collection<?> collection -> collection.size();
-      case Map<?, ?> map -> 2L * map.size();
-      case Object[] array -> array.length;
-      case StringBuilder text -> text.length() / NUMBERS_PER_PART;
-      case BitSet bits -> bits.length() / Long.SIZE / NUMBERS_PER_PART;
-      default -> value.getClass().isArray() ? Array.getLength(value) / NUMBERS_PER_PART : 0;
-    };
   }
 
   private void read(Node node) {
@@ -155,7 +139,8 @@ public final class ObjectSnapshot<T> {
   private boolean canSkip(Object value, ObjectLayout layout) {
     return immutables != null
         && !layout.mutable()
-        && (sizeOf(value) >= ImmutabilityCache.MIN_PARTS || smallTests++ < MAX_SMALL_TESTS)
+        && (ObjectLayouts.sizeOf(value) >= ImmutabilityCache.MIN_PARTS
+            || smallTests++ < MAX_SMALL_TESTS)
         && immutables.isImmutable(value, layout, maxParts);
   }
 
@@ -179,7 +164,7 @@ public final class ObjectSnapshot<T> {
   public long countCopiedParts() {
     return order.stream()
         .filter(each -> each.mayChange)
-        .mapToLong(each -> Math.max(sizeOf(each.value), each.parts.size()))
+        .mapToLong(each -> Math.max(ObjectLayouts.sizeOf(each.value), each.parts.size()))
         .sum();
   }
 

@@ -1,4 +1,4 @@
-package io.cusinart.sharding.internal.objects;
+package io.cusinart.core.internal.objects;
 
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;

@@ -1,10 +1,10 @@
-package io.cusinart.sharding.internal.objects;
+package io.cusinart.core.internal.objects;
 
 import io.cusinart.api.internal.ImmutableClasses;
-import io.cusinart.sharding.internal.objects.ObjectLayout.Fixed;
-import io.cusinart.sharding.internal.objects.ObjectLayout.Flat;
-import io.cusinart.sharding.internal.objects.ObjectLayout.Holder;
-import io.cusinart.sharding.internal.objects.ObjectLayout.Leaf;
+import io.cusinart.core.internal.objects.ObjectLayout.Fixed;
+import io.cusinart.core.internal.objects.ObjectLayout.Flat;
+import io.cusinart.core.internal.objects.ObjectLayout.Holder;
+import io.cusinart.core.internal.objects.ObjectLayout.Leaf;
 import java.lang.reflect.Array;
 import java.net.URI;
 import java.nio.charset.Charset;

@@ -1,4 +1,4 @@
-package io.cusinart.sharding.internal.objects;
+package io.cusinart.core.internal.objects;
 
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The way in which the objects of a class are read, copied and restored. The parts of an object are
  * the values of its fields, its elements, or its keys and values in turn. Immutable.
  */
-sealed interface ObjectLayout {
+public sealed interface ObjectLayout {
 
   /** Returns whether a snapshot must record the content of the object itself. */
   default boolean mutable() {

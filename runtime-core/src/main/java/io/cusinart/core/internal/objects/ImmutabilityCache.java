@@ -1,8 +1,8 @@
-package io.cusinart.sharding.internal.objects;
+package io.cusinart.core.internal.objects;
 
-import io.cusinart.sharding.internal.objects.ObjectLayout.Fixed;
-import io.cusinart.sharding.internal.objects.ObjectLayout.Holder;
-import io.cusinart.sharding.internal.objects.ObjectLayout.Leaf;
+import io.cusinart.core.internal.objects.ObjectLayout.Fixed;
+import io.cusinart.core.internal.objects.ObjectLayout.Holder;
+import io.cusinart.core.internal.objects.ObjectLayout.Leaf;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +11,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class ImmutabilityCache {
 
   /** A result is kept once it saves reading this many parts, which bounds the cache's memory. */
-  static final int MIN_PARTS = 32;
+  public static final int MIN_PARTS = 32;
 
   /** An object on the path of the search. */
-  private static final class Visit {
+  private final class Visit {
     final Object value;
     final List<Object> unvisited = new ArrayList<>();
 
@@ -57,7 +58,7 @@ public final class ImmutabilityCache {
       if (part == null || part instanceof String || part.getClass() == leafClass) {
         return;
       }
-      if (!(ObjectLayouts.ofPart(part) instanceof Leaf)) {
+      if (!(layouts.apply(part) instanceof Leaf)) {
         unvisited.add(part);
       } else if (!part.getClass().isArray()) { // Only an empty array is a leaf.
         leafClass = part.getClass();
@@ -66,15 +67,23 @@ public final class ImmutabilityCache {
   }
 
   private final WeakIdentityMap<Boolean> results = new WeakIdentityMap<>();
+  private final Function<Object, ObjectLayout> layouts;
 
   /** Creates an empty cache, which keeps no object alive. */
-  public ImmutabilityCache() {}
+  public ImmutabilityCache() {
+    this(ObjectLayouts::ofPart);
+  }
+
+  /** Creates a cache with other layouts. One that is a leaf must be so for the whole class. */
+  ImmutabilityCache(Function<Object, ObjectLayout> layouts) {
+    this.layouts = layouts;
+  }
 
   /**
    * Tests if no mutable object can be reached from a value. Also returns false for a cycle, and for
    * a container of more than {@code maxParts}, which a program may recreate in each command.
    */
-  boolean isImmutable(Object value, ObjectLayout layout, long maxParts) {
+  public boolean isImmutable(Object value, ObjectLayout layout, long maxParts) {
     return new Search(maxParts).run(value, layout);
   }
 
@@ -94,7 +103,7 @@ public final class ImmutabilityCache {
         List<Object> unvisited = path.getLast().unvisited;
         if (immutable && !unvisited.isEmpty()) {
           Object part = unvisited.removeLast();
-          immutable = enter(part, ObjectLayouts.ofPart(part));
+          immutable = enter(part, layouts.apply(part));
         } else {
           leave(immutable);
         }
@@ -108,7 +117,7 @@ public final class ImmutabilityCache {
       if (known != null) {
         return known;
       }
-      if (layout.mutable() || ObjectSnapshot.sizeOf(value) > maxParts || !onPath.add(value)) {
+      if (layout.mutable() || ObjectLayouts.sizeOf(value) > maxParts || !onPath.add(value)) {
         return false;
       }
       path.addLast(new Visit(value, layout));

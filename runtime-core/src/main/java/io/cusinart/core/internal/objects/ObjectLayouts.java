@@ -1,8 +1,8 @@
-package io.cusinart.sharding.internal.objects;
+package io.cusinart.core.internal.objects;
 
-import io.cusinart.sharding.internal.objects.ObjectLayout.Fixed;
-import io.cusinart.sharding.internal.objects.ObjectLayout.Holder;
-import io.cusinart.sharding.internal.objects.ObjectLayout.Leaf;
+import io.cusinart.core.internal.objects.ObjectLayout.Fixed;
+import io.cusinart.core.internal.objects.ObjectLayout.Holder;
+import io.cusinart.core.internal.objects.ObjectLayout.Leaf;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -10,8 +10,11 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +23,10 @@ import org.objenesis.strategy.StdInstantiatorStrategy;
 import org.slf4j.Logger;
 
 /** Finds the layouts of objects, by reflection for the classes of a program. Thread-safe. */
-final class ObjectLayouts {
+public final class ObjectLayouts {
+
+  /** Copying this many numbers of an array is counted like reading one reference. */
+  private static final int NUMBERS_PER_PART = 16;
 
   private static final ClassValue<ObjectLayout> OF_ROOTS =
       new ClassValue<>() {
@@ -42,13 +48,25 @@ final class ObjectLayouts {
   private ObjectLayouts() {}
 
   /** Returns the layout of a state or a command, which is data whatever its fields are. */
-  static ObjectLayout ofRoot(@Nullable Object value) {
+  public static ObjectLayout ofRoot(@Nullable Object value) {
     return find(value, OF_ROOTS);
   }
 
   /** Returns the layout of an object to which a state or a command refers. */
-  static ObjectLayout ofPart(@Nullable Object value) {
+  public static ObjectLayout ofPart(@Nullable Object value) {
     return find(value, OF_PARTS);
+  }
+
+  /** Returns the number of parts of a container without reading them, and else 0. */
+  public static long sizeOf(Object value) {
+    return switch (value) {
+      case Collection<?> collection -> collection.size();
+      case Map<?, ?> map -> 2L * map.size();
+      case Object[] array -> array.length;
+      case StringBuilder text -> text.length() / NUMBERS_PER_PART;
+      case BitSet bits -> bits.length() / Long.SIZE / NUMBERS_PER_PART;
+      default -> value.getClass().isArray() ? Array.getLength(value) / NUMBERS_PER_PART : 0;
+    };
   }
 
   private static ObjectLayout find(@Nullable Object value, ClassValue<ObjectLayout> layouts) {
@@ -94,13 +112,13 @@ final class ObjectLayouts {
         mutable);
   }
 
-  private static boolean isJdk(Class<?> type) {
+  static boolean isJdk(Class<?> type) {
     ClassLoader loader = type.getClassLoader();
     return type.isArray() || loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
   }
 
   /** The fields of {@code AbstractList} and its relatives only cache views and count changes. */
-  private static boolean inheritsJdkState(Class<?> type) {
+  static boolean inheritsJdkState(Class<?> type) {
     Class<?> base = type;
     while (!isJdk(base)) {
       base = base.getSuperclass();
@@ -110,7 +128,7 @@ final class ObjectLayouts {
   }
 
   /** Returns the instance fields of a class, except those that the JDK declares. */
-  private static List<Field> fieldsOf(Class<?> type) {
+  static List<Field> fieldsOf(Class<?> type) {
     var fields = new ArrayList<Field>();
     for (Class<?> each = type; !isJdk(each); each = each.getSuperclass()) {
       Arrays.stream(each.getDeclaredFields())
@@ -177,7 +195,7 @@ final class ObjectLayouts {
     };
   }
 
-  private static List<@Nullable Object> read(List<Field> fields, Object value) {
+  static List<@Nullable Object> read(List<Field> fields, Object value) {
     List<@Nullable Object> parts = new ArrayList<>(fields.size());
     try {
       for (Field each : fields) {

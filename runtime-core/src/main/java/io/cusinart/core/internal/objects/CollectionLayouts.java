@@ -1,7 +1,7 @@
-package io.cusinart.sharding.internal.objects;
+package io.cusinart.core.internal.objects;
 
-import io.cusinart.sharding.internal.objects.ObjectLayout.Fixed;
-import io.cusinart.sharding.internal.objects.ObjectLayout.Holder;
+import io.cusinart.core.internal.objects.ObjectLayout.Fixed;
+import io.cusinart.core.internal.objects.ObjectLayout.Holder;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
