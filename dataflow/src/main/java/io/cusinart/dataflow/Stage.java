@@ -14,6 +14,7 @@ import io.cusinart.dataflow.Dataset.PartitionFunction;
 import java.util.List;
 import java.util.Map;
 import java.util.PrimitiveIterator;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,29 +40,20 @@ record Stage<R>(
 
   @Override
   public R execute(Partition partition, TaskContext task) throws Exception {
-    if (sink instanceof Store) {
-      // Each task of mapShared decodes its own stage.
-      CaptureWarning.check(this, partition);
-      return compute(partition, task);
-    }
-    // The tasks of mapAll share an instance, but functions may modify what they have captured.
-    try (Lease own = lease(this, task)) {
-      return computeWith(own, partition, task);
-    }
+    return ownCopy(partition, task).compute(partition, task);
   }
 
-  // A copy has the class of the original. A stage that is too large to copy has its own warning.
-  @SuppressWarnings({"unchecked", "ReferenceEquality"})
-  private R computeWith(Lease lease, Partition partition, TaskContext task) throws Exception {
-    var own = (Stage<R>) lease.instance();
-    if (own != this) {
-      CaptureWarning.check(own, partition);
-    }
-    return own.compute(partition, task);
+  /** Functions may modify what they have captured, which no other partition must see. */
+  private Stage<R> ownCopy(Partition partition, TaskContext task) {
+    return copyOf(this, copy -> CaptureWarning.check((Stage<?>) copy, partition), task);
   }
 
-  private static Lease lease(Object shared, TaskContext task) throws InterruptedException {
-    return task.service(ComputationCopier.class).lease(shared, new SizeEstimator()::sizeOf);
+  /** A copy may outlive its lease, because no other partition gets it. */
+  @SuppressWarnings("unchecked") // A copy has the class of the original.
+  private static <T> T copyOf(T value, Consumer<Object> onFullCopy, TaskContext task) {
+    try (Lease lease = task.service(ComputationCopier.class).lease(value, onFullCopy)) {
+      return (T) lease.instance();
+    }
   }
 
   private R compute(Partition partition, TaskContext task) throws Exception {
@@ -90,10 +82,9 @@ record Stage<R>(
     while (separate > 0 && !Steps.seesPartition(steps.get(separate - 1))) {
       separate--;
     }
-    var first =
-        new Stage<>(computationName, reader, List.copyOf(steps.subList(0, separate)), new Whole());
+    int count = separate;
     Stream<Object> elements =
-        Concatenation.of(pack.partitions().iterator(), each -> open(first, each, task));
+        Concatenation.of(pack.partitions().iterator(), each -> open(count, each, task));
     for (PartitionFunction<Object, Stream<Object>> step : steps.subList(separate, steps.size())) {
       elements = step.apply(index, elements, task);
     }
@@ -102,13 +93,15 @@ record Stage<R>(
 
   /** The partition is copied too, because that of a union has functions. */
   @SuppressWarnings("unchecked") // A checked exception keeps its class, as without a pack.
-  private static <X extends Exception> Stream<?> open(
-      Stage<Parts<Object>> stage, Partition partition, TaskContext task) throws X {
+  private <X extends Exception> Stream<?> open(int stepCount, Partition partition, TaskContext task)
+      throws X {
     Steps.checkInterrupt();
-    // The stream may outlive the leases, because no other task has these objects.
-    try (Lease functions = lease(stage, task);
-        Lease input = lease(partition, task)) {
-      return stage.computeWith(functions, (Partition) input.instance(), task).elements();
+    Stage<R> own = ownCopy(partition, task);
+    var first =
+        new Stage<>(computationName, own.reader, own.steps.subList(0, stepCount), new Whole());
+    Partition input = copyOf(partition, _ -> {}, task);
+    try {
+      return first.compute(input, task).elements();
     } catch (Exception thrown) { // from the program's reader
       throw (X) thrown;
     }

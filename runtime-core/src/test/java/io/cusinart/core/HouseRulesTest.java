@@ -95,7 +95,8 @@ final class HouseRulesTest {
           "WorkerPool.awaitReclaim",
           // On the thread of a task, which its deadline interrupts, while running tasks use all
           // copies.
-          "ComputationPools.leaseFrom",
+          "ComputationCopies.awaitRoom",
+          "CopyBudget.acquire",
           // On the thread of the command `stack --threads`, and on the thread that it inspects.
           "LockOwners.probe",
           // On a pool's own thread while its queue is empty.

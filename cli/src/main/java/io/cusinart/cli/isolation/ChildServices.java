@@ -37,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,8 +174,13 @@ final class ChildServices {
     return new SharedHandle.Store() {
       @Override
       public Object get(String owner, long id) {
+        return get(owner, id, bytes -> Objects.requireNonNull(codec.decode(bytes)));
+      }
+
+      @Override
+      public Object get(String owner, long id, Function<Payload, Object> decoder) {
         Object cached = findCached(id);
-        return cached != null ? cached : load(owner, id, codec);
+        return cached != null ? cached : load(owner, id, decoder);
       }
 
       @Override
@@ -194,14 +200,14 @@ final class ChildServices {
     return known == null ? null : known.get();
   }
 
-  private Object load(String owner, long id, UserObjectCodec codec) {
+  private Object load(String owner, long id, Function<Payload, Object> decoder) {
     synchronized (shared) {
       Object value = findCached(id);
       if (value == null) {
         shared.values().removeIf(each -> each.refersTo(null));
         value =
-            Objects.requireNonNull(
-                codec.decode(
+            decoder.apply(
+                new Payload(
                     Stages.join(
                         link.call(
                             call -> new ChildMessage.GetShared(call, owner, id), CALL_TIMEOUT))));

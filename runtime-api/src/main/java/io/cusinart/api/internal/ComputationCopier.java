@@ -1,15 +1,15 @@
 package io.cusinart.api.internal;
 
-import java.util.function.ToLongFunction;
+import java.util.function.Consumer;
 
 /**
- * The service of a {@link io.cusinart.api.TaskContext} for a computation that needs an instance of
- * its own. Unlike {@link TaskMemory}, a replay provides it without a cluster. Thread-safe.
+ * The service of a {@link io.cusinart.api.TaskContext} for a computation whose inputs must not see
+ * each other's changes. Unlike {@link TaskMemory}, a replay provides it without a cluster.
  */
 @FunctionalInterface
 public interface ComputationCopier {
 
-  /** An instance that no other task uses until the lease is closed, which must happen once. */
+  /** An instance that serves no other input. The lease must be closed once. */
   record Lease(Object instance, Runnable release) implements AutoCloseable {
     @Override
     public void close() {
@@ -18,12 +18,10 @@ public interface ComputationCopier {
   }
 
   /**
-   * Returns a new copy, and waits while the heap has no room for a further one. Tasks take turns
-   * with a value that is too large to copy. Must be called by the thread of the task.
+   * Returns an instance that no input has used. Must be called by the thread of the task.
    *
-   * @param shared a computation or its input, which all tasks use only through leases
-   * @param sizeOf estimates the heap that a copy takes
-   * @throws InterruptedException if the task is cancelled or passes its deadline while it waits
+   * @param value the running computation, which may get itself the first time, or its input
+   * @param onFullCopy gets the instance, unless that shares most of its content with other copies
    */
-  Lease lease(Object shared, ToLongFunction<Object> sizeOf) throws InterruptedException;
+  Lease lease(Object value, Consumer<Object> onFullCopy);
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The service of a {@link io.cusinart.api.TaskContext} for tasks that keep many elements in the
  * heap. Its methods must be called by the thread of the task. Thread-safe.
  */
-public interface TaskMemory extends ComputationCopier {
+public interface TaskMemory {
 
   /**
    * Returns a deep copy, as another node would receive it.

@@ -6,6 +6,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
+import io.cusinart.api.internal.ComputationCopier;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.internal.context.AncestorKeys;
@@ -29,7 +30,6 @@ import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
-import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -55,6 +55,7 @@ final class AttemptBody {
   private final TaskAttempt attempt;
   private final AttemptContext context;
   private final Request.RunTask task;
+  private final AttemptComputation copy;
   final AttemptScopes views = new AttemptScopes();
 
   private volatile TaskScope scope = TaskScope.OWN;
@@ -75,6 +76,7 @@ final class AttemptBody {
     this.attempt = attempt;
     this.context = context;
     this.task = attempt.task();
+    this.copy = new AttemptComputation(attempt);
   }
 
   /** Returns the class name of the computation. */
@@ -117,6 +119,9 @@ final class AttemptBody {
     }
     if (type == ProgramEnvironment.class) {
       return context.services().scopes().get().environmentOf(task);
+    }
+    if (type == ComputationCopier.class) {
+      return copy;
     }
     if (type == TimeFormat.class) {
       return TimeFormatHeader.formatOf(task.originOrNone().headers());
@@ -187,6 +192,7 @@ final class AttemptBody {
       }
       return reply.isPresent() ? reply.get() : runInContext();
     } finally {
+      copy.close();
       views.close();
       TaskScope.Build build = build();
       if (build != null) {
@@ -294,16 +300,11 @@ final class AttemptBody {
     return (build == null ? ofNode : build.propagators(ofNode)).restore(headers, taskContext);
   }
 
-  @Nullable Object decodeComputation() {
-    TaskScope.Build build = build();
-    return (build == null ? context.computations() : build.codecs().computations())
-        .decode(task.computation());
-  }
-
   private Reply runInScope() {
     try {
       return decodeAndExecute();
     } catch (Throwable thrown) {
+      copy.markSpent();
       return attempt.isGivenUpBy(thrown) ? new Reply.GivenUp(task.key(), true) : threw(thrown);
     } finally {
       flushOutput();
@@ -314,12 +315,7 @@ final class AttemptBody {
     Object computation;
     Object input;
     try {
-      computation = decodeComputation();
-      Object named =
-          computation instanceof DelegatingComputation adapter ? adapter.body() : computation;
-      setComputation(
-          named == null ? Void.class : named.getClass(),
-          named instanceof NamedComputation declared ? declared.computationName() : null);
+      computation = copy.open();
       if (computation instanceof DistributedComputation<?, ?> body && task.elements() != null) {
         return BatchAttempt.run(attempt, body, task.elements());
       }

@@ -5,7 +5,6 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
-import io.cusinart.api.internal.ComputationCopier;
 import io.cusinart.api.internal.TaskMemory;
 import io.cusinart.core.console.Configurators;
 import io.cusinart.core.console.ConsoleServer;
@@ -186,7 +185,6 @@ public final class RunningNode implements AutoCloseable {
     TaskMemory taskMemory =
         blocks.taskMemory(() -> rejoinState.live().kernel().execution().effectiveCpuThreads());
     rejoinState.services().provideBuiltIn(TaskMemory.class, taskMemory);
-    rejoinState.services().provideBuiltIn(ComputationCopier.class, taskMemory);
     node.engine.readLoadsWith(() -> node.current.components().views().view());
     node.engine.startServices(
         node.services,

@@ -41,6 +41,7 @@ final class GraphCodec {
   private final ObjectPath path;
   private final WireClasses classes;
   private final Kryo kryo;
+  private final @Nullable KeptParts kept;
   private @Nullable GraphWriter writer;
   private @Nullable GraphReader reader;
 
@@ -55,7 +56,9 @@ final class GraphCodec {
       ValueSerializers serializers,
       ObjectPath path,
       SchemaResolver schemas,
-      Kryo context) {
+      Kryo context,
+      @Nullable KeptParts kept) {
+    this.kept = kept;
     this.policy = policy;
     this.path = path;
     this.classes = new WireClasses(policy, serializers, path, schemas);
@@ -78,6 +81,11 @@ final class GraphCodec {
       case Integer _, Long _, Double _, Boolean _, Float _, Character _, Short _, Byte _ -> true;
       default -> false;
     };
+  }
+
+  /** Tests if an encoded value is a graph. */
+  static boolean isGraph(Payload value) {
+    return value.size() > 0 && value.array()[value.offset()] == MARKER;
   }
 
   void write(Output output, Object value) {
@@ -134,7 +142,7 @@ final class GraphCodec {
     void writePart(Output output, @Nullable Object part, Class<?> declared) {
       if (part == null || isInline(part)) {
         super.writeClassAndObject(output, part);
-      } else {
+      } else if (kept == null || !kept.tryWrite(output, part)) {
         requireNonNull(writer).addReference(part, declared);
         output.writeByte(REFERENCE);
       }
@@ -146,11 +154,15 @@ final class GraphCodec {
       if (code == REFERENCE) {
         return requireNonNull(reader).nextPart();
       }
-      if (!WireClasses.isCodeOfPrimitive(code)) {
+      input.setPosition(input.position() - 1);
+      if (WireClasses.isCodeOfPrimitive(code)) {
+        return super.readClassAndObject(input);
+      }
+      Object part = kept == null ? null : kept.tryRead(input);
+      if (part == null) {
         throw new UnsupportedTypeException("a part has the unknown code " + code);
       }
-      input.setPosition(input.position() - 1);
-      return super.readClassAndObject(input);
+      return part;
     }
   }
 

@@ -6,6 +6,8 @@ import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.internal.handles.TimeFormat;
 import io.cusinart.core.settings.SerializationSettings;
 import java.io.OutputStream;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ final class KryoSession {
   private final ClassPolicy policy;
   private final ValueSerializers serializers;
   private final BooleanSupplier allowsBuild;
+  private final @Nullable KeptParts kept;
   private @Nullable GraphCodec graphs;
   private boolean wroteGraph;
   private TimeFormat timeFormat = TimeFormat.LOCAL_WITH_OFFSET;
@@ -39,23 +42,34 @@ final class KryoSession {
   private final CaptureCollector collector = new CaptureCollector();
   private final SchemaResolver schemas = new SchemaResolver();
 
+  KryoSession(
+      SerializationSettings settings,
+      ClassPolicy policy,
+      ValueSerializers serializers,
+      BooleanSupplier allowsBuild) {
+    this(settings, policy, serializers, allowsBuild, null);
+  }
+
   /**
    * Creates a session.
    *
    * @param allowsBuild tells if the classes of a shipped build are allowed; asked for each graph
+   * @param kept null unless the session is for copies within this JVM
    */
   @SuppressWarnings("unchecked") // Kryo's context is a raw map.
   KryoSession(
       SerializationSettings settings,
       ClassPolicy policy,
       ValueSerializers serializers,
-      BooleanSupplier allowsBuild) {
+      BooleanSupplier allowsBuild,
+      @Nullable KeptParts kept) {
+    this.kept = kept;
     this.policy = policy;
     this.serializers = serializers;
     this.allowsBuild = allowsBuild;
     this.path = new ObjectPath(settings.maxDepth());
     this.classes = new WireClasses(policy, serializers, path, schemas);
-    this.kryo = new Kryo(classes, null);
+    this.kryo = kept == null ? new Kryo(classes, null) : kept.newKryo(classes);
     this.maxBytes = settings.maxBytes();
     this.output = newOutput();
     configure(kryo, path);
@@ -88,6 +102,10 @@ final class KryoSession {
   @SuppressWarnings("unchecked") // Kryo's context is a raw map.
   static TimeFormat timeFormatOf(Kryo kryo) {
     return ((KryoSession) kryo.getContext().get(KryoSession.class)).timeFormat;
+  }
+
+  KeptParts keptParts() {
+    return Objects.requireNonNull(kept);
   }
 
   SchemaResolver schemas() {
@@ -221,6 +239,21 @@ final class KryoSession {
     }
   }
 
+  /** Encodes a value again in its format, because a tree would lose the identities of a graph. */
+  void writeAgain(Output target, Object value, Payload original) {
+    if (GraphCodec.isGraph(original)) {
+      writeGraph(target, value);
+    } else {
+      writeTree(target, value);
+    }
+  }
+
+  /** Returns the table of a graph, without creating its objects. */
+  List<GraphNode> readTable(Payload graph) {
+    input.setMessage(graph.array(), graph.offset(), graph.size());
+    return GraphNode.readAll(input, graphs().classes());
+  }
+
   /** Encodes one more element of a list, without committing it. */
   void append(OpenList list, @Nullable Object element) {
     wroteGraph = list.graph != null;
@@ -264,7 +297,8 @@ final class KryoSession {
               serializers,
               path,
               schemas,
-              kryo);
+              kryo,
+              kept);
     }
     return graphs;
   }

@@ -11,6 +11,7 @@ import io.cusinart.api.Shared;
 import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.internal.handles.SpawnedHandle;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,15 @@ public final class SharedHandle<T> implements Shared<T> {
      * @throws IncompatibleClassException if this node lacks a class of the value
      */
     Object get(String owner, long id);
+
+    /**
+     * Like {@link #get(String, long)}, but keeps and returns what a function makes of the bytes.
+     * Each value must always be read in the same way. A store that serves only one task may ignore
+     * the function.
+     */
+    default Object get(String owner, long id, Function<Payload, Object> decoder) {
+      return get(owner, id);
+    }
 
     /** Closes a value through a handle that was decoded. Does not block. */
     default void close(String owner, long id) {}
@@ -61,7 +71,7 @@ public final class SharedHandle<T> implements Shared<T> {
   @SuppressWarnings("unchecked") // The owner has shared a T under this id.
   public T get() {
     try {
-      return (T) resolve();
+      return (T) store.get(owner, id);
     } catch (IncompatibleClassException foreign) {
       throw new RuntimeFailure.Invalid(
           "the shared value cannot be decoded: " + foreign.getMessage());
@@ -73,9 +83,9 @@ public final class SharedHandle<T> implements Shared<T> {
     return id;
   }
 
-  /** Returns the value as {@link Store#get} does. */
-  Object resolve() {
-    return store.get(owner, id);
+  /** Returns what a function has made of the value's bytes. Blocks. */
+  Object resolve(Function<Payload, Object> decoder) {
+    return store.get(owner, id, decoder);
   }
 
   @Override

@@ -1,11 +1,14 @@
 package io.cusinart.core.serialization;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cusinart.api.RuntimeFailure;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,7 @@ public final class StatelessComputations {
   }
 
   private final UserObjectCodec codec;
+  private final CopyTemplates templates;
 
   /**
    * The properties are attached to the classes themselves, so that their class loader can still be
@@ -48,6 +52,7 @@ public final class StatelessComputations {
   /** Creates a cache on top of a codec. */
   public StatelessComputations(UserObjectCodec codec) {
     this.codec = codec;
+    this.templates = new CopyTemplates(codec);
   }
 
   private static boolean isStateless(Class<?> type) {
@@ -84,8 +89,8 @@ public final class StatelessComputations {
   }
 
   /**
-   * Returns what stands for an encoded computation whose bytes are shared. Each call of {@link
-   * #decode} creates a new copy from it.
+   * Returns what stands for an encoded computation whose bytes are shared. No copy of it serves a
+   * second attempt.
    */
   public Payload encodeHandle(SharedHandle<byte[]> bytes, Payload computation) {
     Payload own = codec.pack(new SharedComputation(bytes));
@@ -114,7 +119,8 @@ public final class StatelessComputations {
   }
 
   /**
-   * Returns the decoded computation.
+   * Returns the decoded computation, or the {@link ComputationCopies} of one that was sent as a
+   * shared value. May block.
    *
    * @throws io.cusinart.api.RuntimeFailure.Invalid if the bytes are not a valid encoding
    */
@@ -126,10 +132,15 @@ public final class StatelessComputations {
     Object fresh = codec.decode(computation);
     if (fresh instanceof SharedHandle<?> shared) {
       // A map sends a handle in place of a large computation.
-      return shared.resolve();
+      return shared.resolve(bytes -> copiesOf(bytes, true, UnaryOperator.identity()));
     }
-    if (fresh instanceof SharedComputation(var encoded)) {
-      return codec.decode(new Payload(encoded.get()));
+    if (fresh instanceof SharedComputation(SharedHandle<?> shared)) {
+      Object resolved =
+          shared.resolve(packed -> {
+            var bytes = new Payload((byte[]) requireNonNull(codec.decode(packed)));
+            return copiesOf(bytes, false, whole -> codec.pack(whole.bytes()));
+          });
+      return resolved instanceof byte[] bytes ? codec.decode(bytes) : resolved;
     }
     if (fresh != null && classes.get(fresh.getClass()).stateless && decoded.size() < MAX_CACHED) {
       // The bytes are copied, because the payload may refer to a large message, which would stay in
@@ -137,5 +148,11 @@ public final class StatelessComputations {
       decoded.put(new Payload(computation.bytes()), fresh);
     }
     return fresh;
+  }
+
+  private ComputationCopies copiesOf(
+      Payload source, boolean reusable, UnaryOperator<Payload> envelope) {
+    return new ComputationCopies(
+        codec, templates, CopyBudget.OF_THIS_JVM, source, reusable, envelope);
   }
 }

@@ -384,6 +384,11 @@ public final class UserObjectCodec {
     }
 
     @Override
+    public Object get(String owner, long id, Function<Payload, Object> decoder) {
+      return started().get(owner, id, decoder);
+    }
+
+    @Override
     public @Nullable Object readResult(ResultRef ref) {
       return started().readResult(ref);
     }
@@ -419,18 +424,19 @@ public final class UserObjectCodec {
   private KryoSession acquireSession(TimeFormat times) {
     KryoSession session = idleSessions.poll();
     if (session == null) {
-      session = createSession();
-      session.useStore(new StartedStore());
+      session = createSession(null);
     }
     session.refreshPolicy();
     session.useTimeFormat(times);
     return session;
   }
 
-  private KryoSession createSession() {
+  KryoSession createSession(@Nullable KeptParts kept) {
     try {
-      return new KryoSession(
-          settings, policy, serializers, () -> allowsBuildClasses.getAsBoolean());
+      BooleanSupplier allowsBuild = () -> allowsBuildClasses.getAsBoolean();
+      var session = new KryoSession(settings, policy, serializers, allowsBuild, kept);
+      session.useStore(new StartedStore());
+      return session;
     } catch (LinkageError failed) {
       throw new RuntimeFailure.Invalid(
           LibraryConflicts.ofKryo(getClass().getClassLoader()).orElseThrow(() -> failed));

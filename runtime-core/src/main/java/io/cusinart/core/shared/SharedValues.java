@@ -230,7 +230,12 @@ public final class SharedValues implements SharedHandle.Store {
     return new SharedHandle.Store() {
       @Override
       public Object get(String owner, long id) {
-        return SharedValues.this.get(owner, id, valueCodec);
+        return SharedValues.this.get(owner, id, valueCodec, null);
+      }
+
+      @Override
+      public Object get(String owner, long id, Function<Payload, Object> decoder) {
+        return SharedValues.this.get(owner, id, valueCodec, decoder);
       }
 
       @Override
@@ -310,16 +315,27 @@ public final class SharedValues implements SharedHandle.Store {
 
   @Override
   public Object get(String owner, long id) {
-    return get(owner, id, codec);
+    return get(owner, id, codec, null);
   }
 
-  private Object get(String owner, long id, UserObjectCodec valueCodec) {
+  @Override
+  public Object get(String owner, long id, Function<Payload, Object> decoder) {
+    return get(owner, id, codec, decoder);
+  }
+
+  private Object get(
+      String owner,
+      long id,
+      UserObjectCodec valueCodec,
+      @Nullable Function<Payload, Object> decoder) {
     var key = new ValueCache.Key(id, valueCodec);
     Object cached = cache.find(key);
-    return cached != null
-        ? cached
-        : loadIntoCache(
-            owner, key, () -> load(owner, id, bytes -> requireNonNull(valueCodec.decode(bytes))));
+    if (cached != null) {
+      return cached;
+    }
+    Function<Payload, Object> decode =
+        decoder != null ? decoder : bytes -> requireNonNull(valueCodec.decode(bytes));
+    return loadIntoCache(owner, key, () -> load(owner, id, decode));
   }
 
   private Object loadIntoCache(

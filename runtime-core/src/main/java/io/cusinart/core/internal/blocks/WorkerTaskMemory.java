@@ -2,7 +2,6 @@ package io.cusinart.core.internal.blocks;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Shared;
 import io.cusinart.api.internal.TaskMemory;
 import io.cusinart.api.internal.TemporaryParts;
@@ -11,7 +10,6 @@ import io.cusinart.core.internal.handles.ResultHandle;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.Registration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -42,43 +40,21 @@ final class WorkerTaskMemory implements TaskMemory, AttemptScoped, Registration 
       Runnable spill) {}
 
   private final Node node;
-  private final ComputationPools pools;
   private final Set<TemporaryValue<?>> open = ConcurrentHashMap.newKeySet();
 
   WorkerTaskMemory(Node node) {
-    this(node, new ComputationPools(Runtime.getRuntime().maxMemory()));
-  }
-
-  private WorkerTaskMemory(Node node, ComputationPools pools) {
     this.node = node;
-    this.pools = pools;
   }
 
   @Override
   public Registration openScope() {
-    return new WorkerTaskMemory(node, pools);
+    return new WorkerTaskMemory(node);
   }
 
   @Override
   public Object copy(Object value) {
     UserObjectCodec codec = node.codecs().get();
     return requireNonNull(codec.decode(codec.pack(value)));
-  }
-
-  @Override
-  public Lease lease(Object shared, ToLongFunction<Object> sizeOf) throws InterruptedException {
-    return pools.lease(shared, sizeOf, this::tryEncode, watchHeap());
-  }
-
-  private Optional<ComputationPools.Encoded> tryEncode(Object value) {
-    UserObjectCodec codec = node.codecs().get();
-    try {
-      var bytes = codec.packForTask(value);
-      return Optional.of(
-          new ComputationPools.Encoded(bytes.size(), () -> requireNonNull(codec.decode(bytes))));
-    } catch (RuntimeFailure.Invalid _) {
-      return Optional.empty();
-    }
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.cusinart.core.internal.blocks.RecordedResults;
 import io.cusinart.core.internal.code.LoadedBuild;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.serialization.ComputationCopies;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
 import java.util.HashMap;
@@ -219,7 +220,11 @@ public final class TaskRecorder {
 
   /** The values of child JVMs are encoded already. */
   private static byte[] bytesOf(Object value, UserObjectCodec codec) {
-    return (value instanceof Payload encoded ? encoded : codec.packForTask(value)).bytes();
+    return switch (value) {
+      case Payload encoded -> encoded.bytes();
+      case ComputationCopies copies -> copies.encoded().bytes();
+      default -> codec.packForTask(value).bytes();
+    };
   }
 
   synchronized Optional<TaskRecording> find(TaskId task) {

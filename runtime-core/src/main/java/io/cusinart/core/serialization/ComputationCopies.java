@@ -1,0 +1,185 @@
+package io.cusinart.core.serialization;
+
+import static java.util.Objects.requireNonNull;
+
+import com.sun.management.ThreadMXBean;
+import io.cusinart.core.serialization.CopyTemplates.Sharing;
+import io.cusinart.core.serialization.CopyTemplates.Template;
+import java.lang.management.ManagementFactory;
+import java.lang.ref.SoftReference;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The copies of a job's large computation on one worker, each of which one attempt uses at a time.
+ * The cache of shared values keeps this object, and so drops it with the job or its build.
+ * Thread-safe.
+ *
+ * <p>The size of a copy is taken to be the least memory that decoding one has allocated.
+ */
+public final class ComputationCopies {
+
+  /** The assumed heap for each encoded byte, if the JVM does not count allocations. */
+  private static final int DECODED_FACTOR = 8;
+
+  /** Up to this size, loading the classes may allocate far more than the first copy itself. */
+  private static final int MAX_COLD_BYTES = 1 << 20;
+
+  /** A copy below this part of the budget hardly limits the threads, so its size may be rough. */
+  private static final int NEGLIGIBLE_DIVISOR = 1_024;
+
+  /** The attempt that asks for a copy. */
+  public interface Borrower {
+    /** Tests if the attempt has ended although its body still runs. Called by any thread. */
+    boolean isAbandoned();
+
+    /** Called before the attempt waits, because the heap has no room for a copy of this size. */
+    void beforeWait(long copyBytes);
+
+    /** Called after such a wait. */
+    void afterWait();
+  }
+
+  /** The right to use one copy at a time. Not thread-safe. */
+  public final class Lease {
+    private final CopyBudget.@Nullable Claim claim;
+
+    private Lease(CopyBudget.@Nullable Claim claim) {
+      this.claim = claim;
+    }
+
+    /** Returns a copy that no other attempt uses. The previous one must have been dropped. */
+    public Object take() {
+      for (SoftReference<Object> each; (each = idle.poll()) != null; ) {
+        Object copy = each.get();
+        if (copy != null) {
+          return copy;
+        }
+      }
+      return newCopy();
+    }
+
+    /**
+     * Ends the lease. Must be called once.
+     *
+     * @param intact the copy, if every input that has used it has run to its end
+     */
+    public void close(@Nullable Object intact) {
+      if (claim != null) {
+        if (intact != null && reusable) {
+          idle.push(new SoftReference<>(intact));
+        }
+        budget.release(claim);
+      }
+    }
+  }
+
+  private final CopyBudget budget;
+  private final Template template;
+  private final UnaryOperator<Payload> envelope;
+  private final boolean reusable;
+  private final int encodedBytes;
+  private final AtomicLong copyBytes = new AtomicLong(Long.MAX_VALUE);
+  private final CopyBudget.Account account = new CopyBudget.Account();
+
+  /** Holds no more copies than were in use at once. They yield to a full heap. */
+  private final Deque<SoftReference<Object>> idle = new ConcurrentLinkedDeque<>();
+
+  /** Serves the waiting attempts in the order of their arrival. */
+  private final Semaphore turn = new Semaphore(1, /* fair= */ true);
+
+  /**
+   * Decodes the first copy.
+   *
+   * @param reusable whether a copy may serve further attempts
+   * @param envelope turns the encoded computation into the bytes of its shared value
+   */
+  ComputationCopies(
+      UserObjectCodec codec,
+      CopyTemplates templates,
+      CopyBudget budget,
+      Payload source,
+      boolean reusable,
+      UnaryOperator<Payload> envelope) {
+    this.budget = budget;
+    this.reusable = reusable;
+    this.envelope = envelope;
+    this.encodedBytes = source.size();
+    Object first = measure(() -> requireNonNull(codec.decode(source)));
+    this.template = templates.of(first, source);
+    if (template.sharing() != Sharing.ALL) {
+      idle.push(new SoftReference<>(first));
+      if (template.sharing() == Sharing.PARTS
+          || (encodedBytes <= MAX_COLD_BYTES
+              && copyBytes.get() > budget.maxBytes() / NEGLIGIBLE_DIVISOR)) {
+        idle.push(new SoftReference<>(newCopy()));
+      }
+    }
+  }
+
+  /**
+   * Returns a lease, and blocks while the heap has no room for a further copy.
+   *
+   * @throws InterruptedException if the attempt is cancelled or passes its deadline meanwhile
+   */
+  public Lease lease(Borrower borrower) throws InterruptedException {
+    if (template.sharing() == Sharing.ALL) {
+      return new Lease(null);
+    }
+    var claim = new CopyBudget.Claim(account, copyBytes.get(), borrower::isAbandoned);
+    if (turn.availablePermits() == 0 || turn.hasQueuedThreads() || !budget.tryAcquire(claim)) {
+      borrower.beforeWait(copyBytes.get());
+      try {
+        awaitRoom(claim);
+      } finally {
+        borrower.afterWait();
+      }
+    }
+    return new Lease(claim);
+  }
+
+  private void awaitRoom(CopyBudget.Claim claim) throws InterruptedException {
+    turn.acquire();
+    try {
+      budget.acquire(claim);
+    } finally {
+      turn.release();
+    }
+  }
+
+  /** Returns a copy that no input has used, regardless of the budget. */
+  public Object newCopy() {
+    return template.sharing() == Sharing.ALL ? template.copies().get() : measure(template.copies());
+  }
+
+  /** Tests if the copies share most of their content. */
+  public boolean sharesContent() {
+    return template.sharing() != Sharing.NOTHING;
+  }
+
+  /** Returns the bytes of the shared value, without the changes that tasks have made. */
+  public Payload encoded() {
+    return envelope.apply(template.encoded().get());
+  }
+
+  private Object measure(Supplier<Object> decoder) {
+    long before = allocatedBytes();
+    Object copy = decoder.get();
+    long bytes = before < 0 ? (long) DECODED_FACTOR * encodedBytes : allocatedBytes() - before;
+    copyBytes.accumulateAndGet(bytes, Math::min);
+    return copy;
+  }
+
+  /** Returns all bytes that the calling thread has allocated; -1 if the JVM does not count them. */
+  private static long allocatedBytes() {
+    return ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
+            && threads.isThreadAllocatedMemorySupported()
+        ? threads.getCurrentThreadAllocatedBytes()
+        : -1;
+  }
+}
