@@ -50,7 +50,7 @@ import java.util.stream.Stream;
  *
  * <p>A reader or a function may <b>reuse an object</b> for the next element, because the operations
  * of this class encode or copy what they keep. It may have captured that object: each partition
- * begins with its own copy of the functions, unless they exceed an eighth of a worker's heap.
+ * begins with its own copy of the functions.
  *
  * <p><b>Keys</b> are compared with {@code equals}, and hashed by their content. A key is a string,
  * a primitive's wrapper, a big number, a {@code UUID}, a value of {@code java.time}, an enum, or a

@@ -87,6 +87,16 @@ final class CapturedObjectsTest {
     assertThat(undisturbed.reduce(Boolean::logicalAnd)).contains(true);
   }
 
+  @Test
+  void partitionsShareAnImmutableTableBesideTheirOwnCounters() {
+    List<String> table = IntStream.range(0, 50_000).mapToObj(n -> "word " + n).toList();
+    var calls = new int[1];
+    Dataset<Integer> identities = zeros(40).map(_ -> System.identityHashCode(table) + calls[0]++);
+
+    assertThat(identities.distinct().count()).isOne();
+    assertThat(warningsOf(zeros(40).map(_ -> table.isEmpty() ? 1 : calls[0]++))).isEmpty();
+  }
+
   private static String warningsOf(Dataset<Integer> zeros) {
     var text = new ByteArrayOutputStream();
     var handler = new StreamHandler(text, new SimpleFormatter());

@@ -19,8 +19,8 @@ import java.util.Objects;
  * Serializable} only because the compiler then keeps the information from which a lambda can be
  * rebuilt; Java serialization itself is never used.
  *
- * <p>One instance may run several times, on several nodes and threads at once, so it must not keep
- * mutable state.
+ * <p>Tasks run on copies, each of which serves one input at a time, so the submitter never sees
+ * their changes. A job that captures a generator of random numbers or an atomic is refused.
  *
  * @param <I> type of the input, which is sent to the node and must therefore be of an allowed class
  * @param <O> type of the result, which is sent back and must be of an allowed class too

@@ -97,6 +97,8 @@ final class HouseRulesTest {
           // copies.
           "ComputationCopies.awaitRoom",
           "CopyBudget.acquire",
+          // On the virtual thread of a task, which its deadline interrupts, during one decoding.
+          "Measured.onPlatformThread",
           // On the thread of the command `stack --threads`, and on the thread that it inspects.
           "LockOwners.probe",
           // On a pool's own thread while its queue is empty.

@@ -3,11 +3,15 @@ package io.cusinart.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.acme.Captured.Prices;
+import com.acme.Captured.Program;
 import com.acme.Models.Box;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
-import io.cusinart.api.SharedResult;
+import io.cusinart.api.Options;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskContext;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -24,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -91,49 +96,81 @@ final class TaskCopiesTest {
         .toList();
   }
 
-  @Test
-  void repeatedJobWarnsOnceAndKeepsItsSeed() {
-    for (int seed = 0; seed < 3; seed++) {
-      var random = new Random(seed);
-      assertThat(engine.mapAll((_, _) -> random.nextLong(), List.of(1)))
-          .containsExactly(random.nextLong());
+  record Noise(Random random) implements DistributedComputation<Integer, Long> {
+    @Override
+    public Long execute(Integer input, TaskContext task) {
+      return random.nextLong();
     }
+  }
 
-    assertThat(messages())
-        .singleElement()
-        .asString()
-        .contains("[lambda in TaskCopiesTest] captures a java.util.Random", "inside the task");
+  private void assertRefused(DistributedComputation<Integer, ?> job, String... parts) {
+    List<ThrowingCallable> calls =
+        List.of(
+            () -> engine.mapAll(job, INPUTS),
+            () -> engine.mapAll(DistributedComputation.isolated(job), INPUTS),
+            () -> engine.mapAll(job, INPUTS, JobOptions.DEFAULT.withKeys(String::valueOf)),
+            () -> engine.map(job, INPUTS, Options.DEFAULT),
+            () -> engine.stream(job, INPUTS).close(),
+            () -> engine.mapShared(job, INPUTS, JobOptions.DEFAULT),
+            () -> engine.broadcast(job, 1, Options.DEFAULT));
+    for (ThrowingCallable each : calls) {
+      assertThatThrownBy(each)
+          .isInstanceOf(RuntimeFailure.Invalid.class)
+          .hasMessageContainingAll(parts)
+          .hasMessageNotContaining("\n");
+    }
   }
 
   @Test
-  void atomicsAndAddersAreCopiedWithAWarning() {
-    var adder = new LongAdder();
-    adder.add(7);
+  void jobThatCapturesAGeneratorIsRefused() {
+    var random = new Random(1);
+    DistributedComputation<Integer, Long> draw = (_, _) -> random.nextLong();
+
+    assertRefused(
+        draw, "[lambda in TaskCopiesTest] captures a java.util.Random", "inside the task");
+    assertRefused((n, task) -> 2 * draw.execute(n, task), "java.util.Random");
+    assertRefused(new Noise(random), "[Noise] captures a java.util.Random");
+  }
+
+  @Test
+  void jobThatCapturesAnAtomicOrAnAdderIsRefused() {
     List<Object> all =
         List.of(
-            adder,
+            new LongAdder(),
             new DoubleAdder(),
             new AtomicLong(3),
             new AtomicLongArray(new long[] {4}),
             new AtomicIntegerArray(2));
     for (Object each : all) {
-      assertThat(engine.mapAll((_, _) -> each.toString(), INPUTS)).containsOnly(each.toString());
-      assertThat(messages())
-          .last()
-          .asString()
-          .contains(each.getClass().getName(), "combine the results");
+      assertRefused((_, _) -> each.toString(), each.getClass().getName(), "combine the results");
     }
   }
 
   @Test
-  void oneWarningNamesTheObjectsInFieldsAndRecords() {
-    var box = new Box("box", List.of(new Draw(new Random(1)), new AtomicLong()));
+  void generatorInAFieldOfThisCountsOnlyIfTheLambdaUsesIt() {
+    var program = new Program(3);
 
-    engine
-        .mapShared((_, _) -> box.hashCode(), INPUTS, JobOptions.DEFAULT)
-        .forEach(SharedResult::close);
+    assertRefused(program.draw(), "java.util.Random");
+    assertRefused(program.drawInAMethod(), "java.util.Random");
+    assertThat(engine.mapAll(program.scale(), INPUTS)).containsExactly(3, 6);
+  }
 
-    assertThat(messages()).singleElement().asString().contains("java.util.Random", "AtomicLong");
+  @Test
+  void metricsAndGeneratorsForEachInputAreAccepted() {
+    var prices = new Prices();
+    var generators = List.of(new Random(0), new Random(1), new Random(2));
+    var noises = generators.stream().map(Noise::new).toList();
+    List<Long> expected = List.of(new Random(1).nextLong(), new Random(2).nextLong());
+
+    assertThat(engine.mapAll((n, _) -> prices.of(n), INPUTS)).containsExactly(2, 4);
+    assertThat(engine.mapAll((n, _) -> new Random(n).nextLong(), INPUTS)).isEqualTo(expected);
+    assertThat(engine.mapAll((n, _) -> generators.get(n).nextLong(), INPUTS)).isEqualTo(expected);
+    assertThat(engine.mapAll((n, task) -> noises.get(n).execute(n, task), INPUTS))
+        .isEqualTo(expected);
+    assertThat(engine.mapAll((noise, task) -> noise.execute(0, task), noises.subList(1, 3)))
+        .isEqualTo(expected);
+    assertThat(engine.submit(noises.get(1), 0).join()).isEqualTo(expected.getFirst());
+    assertThat(messages()).isEmpty();
   }
 
   @Test
@@ -153,35 +190,6 @@ final class TaskCopiesTest {
     engine.mapAll((random, _) -> random.nextLong(), List.of(new Random(1), new Random(2)));
     var box = new Box("box", 1);
     engine.mapAll((_, _) -> box.hashCode(), INPUTS);
-
-    assertThat(messages()).isEmpty();
-  }
-
-  @Test
-  void sharedScratchArrayWarnsOnce() {
-    byte[] buffer = new byte[4_000];
-    for (int run = 0; run < 2; run++) {
-      assertThat(engine.mapAll((_, _) -> buffer.length, INPUTS)).containsOnly(4_000);
-    }
-
-    assertThat(messages())
-        .singleElement()
-        .asString()
-        .contains(
-            "[lambda in TaskCopiesTest] captures an array of zeros (byte[])", "inside the task");
-  }
-
-  @Test
-  void scratchArrayThatNoThreadsShareCausesNoWarning() {
-    byte[] small = new byte[100];
-    byte[] large = new byte[4_000];
-
-    engine.mapAll((_, _) -> small.length, INPUTS);
-    engine.mapAll((_, _) -> large.length, List.of(1));
-    engine.submit((_, _) -> large.length, 1).join();
-    engine
-        .mapShared((_, _) -> large.length, INPUTS, JobOptions.DEFAULT)
-        .forEach(SharedResult::close);
 
     assertThat(messages()).isEmpty();
   }

@@ -175,7 +175,7 @@ final class AttemptComputation implements ComputationCopier, ComputationCopies.B
 
   /** Frees the slot, because the tasks that have the copies may be waiting for nested ones. */
   @Override
-  public void beforeWait(long copyBytes) {
+  public void beforeWait(String computation, long copyBytes) {
     attempt
         .context()
         .services()
@@ -184,8 +184,8 @@ final class AttemptComputation implements ComputationCopier, ComputationCopies.B
         .warnProgram(
             attempt.program(),
             "copies",
-            "Tasks wait for each other, because each needs its own copy of the objects that their job captures (about %s KiB), and all copies may take a quarter of the worker's heap; pass read-only data with ExecutionEngine.share"
-                .formatted(Math.ceilDiv(copyBytes, 1_024)));
+            "The tasks of [%s] wait for each other, because each needs its own copy of the captured objects (about %s KiB), and all copies may take a quarter of the worker's heap; pass read-only data with ExecutionEngine.share"
+                .formatted(computation, Math.ceilDiv(copyBytes, 1_024)));
     attempt.releaseSlot();
   }
 

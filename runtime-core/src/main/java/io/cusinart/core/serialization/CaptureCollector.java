@@ -34,15 +34,10 @@ final class CaptureCollector {
   }
 
   /** Records a generator or an atomic, unless one of its kind was found before. */
-  void addState(CapturedState.Kind kind, Object value, Object holder) {
+  void addState(CapturedState.Kind kind, Object value) {
     state.computeIfAbsent(
         kind,
-        _ ->
-            new CapturedState(
-                kind,
-                value.getClass().getName(),
-                holder.getClass().getName(),
-                System.identityHashCode(value)));
+        _ -> new CapturedState(kind, value.getClass().getName(), System.identityHashCode(value)));
   }
 
   /** Returns what was collected, and forgets it. */

@@ -2,16 +2,13 @@ package io.cusinart.core.serialization;
 
 import static java.util.Objects.requireNonNull;
 
-import com.sun.management.ThreadMXBean;
+import io.cusinart.api.NamedComputation;
 import io.cusinart.core.serialization.CopyTemplates.Sharing;
 import io.cusinart.core.serialization.CopyTemplates.Template;
-import java.lang.management.ManagementFactory;
 import java.lang.ref.SoftReference;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The cache of shared values keeps this object, and so drops it with the job or its build.
  * Thread-safe.
  *
- * <p>The size of a copy is taken to be the least memory that decoding one has allocated.
+ * <p>The size of a copy is taken to be the memory that decoding one has allocated.
  */
 public final class ComputationCopies {
 
@@ -39,7 +36,7 @@ public final class ComputationCopies {
     boolean isAbandoned();
 
     /** Called before the attempt waits, because the heap has no room for a copy of this size. */
-    void beforeWait(long copyBytes);
+    void beforeWait(String computation, long copyBytes);
 
     /** Called after such a wait. */
     void afterWait();
@@ -83,8 +80,8 @@ public final class ComputationCopies {
   private final Template template;
   private final UnaryOperator<Payload> envelope;
   private final boolean reusable;
-  private final int encodedBytes;
-  private final AtomicLong copyBytes = new AtomicLong(Long.MAX_VALUE);
+  private final String name;
+  private final long copyBytes;
   private final CopyBudget.Account account = new CopyBudget.Account();
 
   /** Holds no more copies than were in use at once. They yield to a full heap. */
@@ -109,17 +106,25 @@ public final class ComputationCopies {
     this.budget = budget;
     this.reusable = reusable;
     this.envelope = envelope;
-    this.encodedBytes = source.size();
-    Object first = measure(() -> requireNonNull(codec.decode(source)));
-    this.template = templates.of(first, source);
-    if (template.sharing() != Sharing.ALL) {
-      idle.push(new SoftReference<>(first));
-      if (template.sharing() == Sharing.PARTS
-          || (encodedBytes <= MAX_COLD_BYTES
-              && copyBytes.get() > budget.maxBytes() / NEGLIGIBLE_DIVISOR)) {
-        idle.push(new SoftReference<>(newCopy()));
-      }
+    Measured copy = Measured.of(() -> requireNonNull(codec.decode(source)));
+    this.name = nameOf(copy.value());
+    this.template = templates.of(copy.value(), source);
+    idle.push(new SoftReference<>(copy.value()));
+    boolean mayBeInflated =
+        source.size() <= MAX_COLD_BYTES && copy.bytes() > budget.maxBytes() / NEGLIGIBLE_DIVISOR;
+    if (template.sharing() == Sharing.PARTS
+        || (template.sharing() == Sharing.NOTHING && mayBeInflated)) {
+      copy = Measured.of(template.copies());
+      idle.push(new SoftReference<>(copy.value()));
     }
+    this.copyBytes = copy.bytes() < 0 ? (long) DECODED_FACTOR * source.size() : copy.bytes();
+  }
+
+  private static String nameOf(Object computation) {
+    Object body = computation instanceof DelegatingComputation of ? of.body() : computation;
+    return body instanceof NamedComputation named
+        ? named.computationName()
+        : StatelessComputations.describe(body.getClass());
   }
 
   /**
@@ -131,9 +136,9 @@ public final class ComputationCopies {
     if (template.sharing() == Sharing.ALL) {
       return new Lease(null);
     }
-    var claim = new CopyBudget.Claim(account, copyBytes.get(), borrower::isAbandoned);
+    var claim = new CopyBudget.Claim(account, copyBytes, borrower::isAbandoned);
     if (turn.availablePermits() == 0 || turn.hasQueuedThreads() || !budget.tryAcquire(claim)) {
-      borrower.beforeWait(copyBytes.get());
+      borrower.beforeWait(name, copyBytes);
       try {
         awaitRoom(claim);
       } finally {
@@ -154,7 +159,7 @@ public final class ComputationCopies {
 
   /** Returns a copy that no input has used, regardless of the budget. */
   public Object newCopy() {
-    return template.sharing() == Sharing.ALL ? template.copies().get() : measure(template.copies());
+    return template.copies().get();
   }
 
   /** Tests if the copies share most of their content. */
@@ -165,21 +170,5 @@ public final class ComputationCopies {
   /** Returns the bytes of the shared value, without the changes that tasks have made. */
   public Payload encoded() {
     return envelope.apply(template.encoded().get());
-  }
-
-  private Object measure(Supplier<Object> decoder) {
-    long before = allocatedBytes();
-    Object copy = decoder.get();
-    long bytes = before < 0 ? (long) DECODED_FACTOR * encodedBytes : allocatedBytes() - before;
-    copyBytes.accumulateAndGet(bytes, Math::min);
-    return copy;
-  }
-
-  /** Returns all bytes that the calling thread has allocated; -1 if the JVM does not count them. */
-  private static long allocatedBytes() {
-    return ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
-            && threads.isThreadAllocatedMemorySupported()
-        ? threads.getCurrentThreadAllocatedBytes()
-        : -1;
   }
 }

@@ -113,6 +113,12 @@ final class GraphCodec {
     }
   }
 
+  /** Returns the nodes of the graph that fills the input, without creating their objects. */
+  List<GraphNode> readTable(GuardedInput input) {
+    kryo.reset();
+    return GraphNode.readAll(input, classes);
+  }
+
   /** Decodes the graph that fills the input. */
   @Nullable Object read(GuardedInput input) {
     kryo.reset();

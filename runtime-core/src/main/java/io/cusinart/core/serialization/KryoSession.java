@@ -251,7 +251,7 @@ final class KryoSession {
   /** Returns the table of a graph, without creating its objects. */
   List<GraphNode> readTable(Payload graph) {
     input.setMessage(graph.array(), graph.offset(), graph.size());
-    return GraphNode.readAll(input, graphs().classes());
+    return graphs().readTable(input);
   }
 
   /** Encodes one more element of a list, without committing it. */

@@ -112,7 +112,7 @@ public final class StatelessComputations {
     type.checked = true;
   }
 
-  private static String describe(Class<?> body) {
+  static String describe(Class<?> body) {
     String name = body.getName();
     int lambda = ClassPolicy.isLambda(body) ? name.indexOf("$$") : -1;
     return lambda < 0 ? name : "a lambda at " + name.substring(0, lambda);

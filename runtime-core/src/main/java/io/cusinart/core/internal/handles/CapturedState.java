@@ -4,14 +4,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object in an encoded value that is meant to be modified, so that a copy of it is probably a
- * mistake. It refers to no class of the user, and so keeps no build loaded. Immutable.
+ * An object that a function has captured in order to modify it, so that a copy of it is a mistake.
+ * It refers to no class of the user, and so keeps no build loaded. Immutable.
  *
  * @param type the name of the object's class
- * @param holder the name of the class of the object or lambda that refers to it
  * @param identity the identity hash code of the object
  */
-public record CapturedState(Kind kind, String type, String holder, int identity) {
+public record CapturedState(Kind kind, String type, int identity) {
 
   /** The kinds of such objects. */
   public enum Kind {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * @param sharedValues the ids of shared values
  * @param unordered whether the value contains a hashed set or map, whose order may differ between
  *     JVMs
- * @param state the first generator and the first atomic in the value
+ * @param state the first generator and the first atomic that a function in the value has captured
  */
 public record Captures(
     List<ResultHandle<?>> results,
