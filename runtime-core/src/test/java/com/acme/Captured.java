@@ -51,10 +51,10 @@ public final class Captured {
   }
 
   /** An immutable object that is compared by identity. */
-  public static final class Key {
+  public static final class Token {
     public final String name;
 
-    public Key(String name) {
+    public Token(String name) {
       this.name = name;
     }
   }

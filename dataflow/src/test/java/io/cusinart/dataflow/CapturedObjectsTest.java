@@ -62,6 +62,16 @@ final class CapturedObjectsTest {
   }
 
   @Test
+  void partitionsThatOneTaskComputesInTurnHaveTheirOwnCopies() {
+    for (int width : List.of(1, 40_000)) {
+      var calls = new int[width];
+      Dataset<Integer> ones = zeros(600).mapPartitions((_, _, _) -> Stream.of(++calls[0]));
+
+      assertThat(ones.distinct().toList()).containsExactly(1);
+    }
+  }
+
+  @Test
   void aFunctionWithHandlesIsCopiedButTheirValuesAreNot() {
     var calls = new double[1_000];
     try (var value = engine.share(new int[1]);

@@ -3,7 +3,7 @@ package io.cusinart.core.serialization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.acme.Captured.Key;
+import com.acme.Captured.Token;
 import com.acme.Models.Box;
 import io.cusinart.core.serialization.ComputationCopies.Lease;
 import java.io.Serializable;
@@ -155,7 +155,7 @@ final class ComputationCopiesTest {
 
   @Test
   void immutableValueNeedsNoRoom() throws InterruptedException {
-    ComputationCopies copies = copiesOf(List.of("x".repeat(6 * MIB), new Key("key")));
+    ComputationCopies copies = copiesOf(List.of("x".repeat(6 * MIB), new Token("key")));
 
     assertThat(leaseAtOnce(copies).take()).isSameAs(leaseAtOnce(copies).take());
   }
@@ -166,7 +166,7 @@ final class ComputationCopiesTest {
     List<Object> parts =
         List.of(
             calls,
-            new StringBuilder(),
+            new ArrayList<>(),
             new Random(1),
             new Object(),
             new Box("box", 1),
@@ -185,7 +185,7 @@ final class ComputationCopiesTest {
 
   @Test
   void copyKeepsTheIdentitiesOfAGraph() {
-    var key = new Key("key");
+    var key = new Token("key");
     var counts = new int[1];
     ComputationCopies copies =
         copiesOf(List.of(Map.of(key, WORDS), new ArrayList<>(List.of(key)), counts, counts));
