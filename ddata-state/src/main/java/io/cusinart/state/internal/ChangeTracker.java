@@ -19,9 +19,14 @@ public interface ChangeTracker {
   long lastChange();
 
   /**
-   * Returns the numbers of the changes of other writers without which an update of this worker may
-   * not show its effect, unless all workers have them. Empty on a small cluster, whose workers all
-   * get a change at the same time.
+   * Records that a removal or an update has returned. Its effect may rest on any change that this
+   * replica has received, such as another worker's removal of the same entry.
+   */
+  default void dependOnReceived() {}
+
+  /**
+   * Returns the numbers of the changes of other writers on which such calls depend, unless all
+   * workers have them. May raise {@link #lastChange}, so it must be called first.
    */
   default Map<Long, Long> dependencies() {
     return Map.of();

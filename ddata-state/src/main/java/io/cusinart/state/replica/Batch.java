@@ -9,12 +9,13 @@ import java.util.concurrent.CompletableFuture;
  * is in flight join the next one. Immutable.
  *
  * @param delta the changes
+ * @param whole true if they include a whole bucket, and thus the changes of other writers
  * @param level the consistency that they require
  * @param done completes once they have it, never on an actor's thread
  */
-record Batch(Bucket delta, Consistency level, CompletableFuture<Void> done) {
+record Batch(Bucket delta, boolean whole, Consistency level, CompletableFuture<Void> done) {
 
-  Batch with(Bucket more) {
-    return new Batch(delta.join(more), level, done);
+  Batch with(Bucket more, boolean isWhole) {
+    return new Batch(delta.join(more), whole || isWhole, level, done);
   }
 }

@@ -2,6 +2,7 @@ package io.cusinart.state.replica;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.state.Consistency;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.CausalContext;
 import io.cusinart.state.crdt.DeltaBuilder;
@@ -233,15 +234,27 @@ final class BucketSlot {
     }
   }
 
-  /** Merges a bucket received from elsewhere and returns the result. */
+  /** Merges a bucket that this replica sends or numbers itself, and returns the result. */
   Bucket join(Bucket news) {
+    return join(news, StateToken.NONE);
+  }
+
+  /** Merges a bucket that the store has read from the disk, or later received by gossip. */
+  Bucket joinFromStore(Bucket news) {
+    return join(news, loaded.isDone() ? ChangeDependencies.UNKNOWN : StateToken.NONE);
+  }
+
+  /** Merges a bucket that comes from these changes, and returns the result. */
+  Bucket join(Bucket news, StateToken sources) {
     if (news.context().replicas() == 0) {
       return bucket;
     }
     return locked(() -> {
       Bucket before = bucket;
-      bucket = before.join(news);
-      if (!bucket.isSameObject(before)) {
+      Bucket next = before.join(news);
+      if (!next.isSameObject(before)) {
+        replica.numbers().onMerged(sources);
+        bucket = next;
         news.forEach(planSweep);
         replica.onChanged(this, news);
       }
@@ -282,9 +295,6 @@ final class BucketSlot {
     R result = update.apply(builder);
     Bucket delta = restored.addRemovalsTo(builder.delta());
     Bucket next = bucket.join(delta);
-    if (replica.numbers().isPaced() && (next.isSameObject(bucket) || removesEntry(delta, next))) {
-      replica.numbers().dependOnReceived();
-    }
     if (next.isSameObject(bucket)) {
       return new QueuedUpdate<>(result, Optional.empty(), false);
     }
@@ -296,8 +306,9 @@ final class BucketSlot {
       if (closed != null) {
         throw closed;
       }
-      bucket = next;
+      // A thread that sees the new version must also see its number.
       addUnsent(delta);
+      bucket = next;
     }
     delta.forEach(planSweep);
     replica.onChanged(this, delta);
@@ -336,10 +347,11 @@ final class BucketSlot {
     // are in the bucket.
     Optional<Batch> before =
         Optional.ofNullable(waiting.get(level)).filter(each -> !each.done().isDone());
+    boolean whole = delta.isSameObject(bucket);
     Batch batch =
         before
-            .map(each -> each.with(delta))
-            .orElseGet(() -> new Batch(delta, level, replica.deadlines().newResult(level)));
+            .map(each -> each.with(delta, whole))
+            .orElseGet(() -> new Batch(delta, whole, level, replica.deadlines().newResult(level)));
     waiting.put(level, batch);
     return new QueuedUpdate<>(result, Optional.of(batch), before.isEmpty());
   }

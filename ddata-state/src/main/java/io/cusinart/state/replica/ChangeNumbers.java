@@ -1,14 +1,13 @@
 package io.cusinart.state.replica;
 
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.state.internal.ChangeTracker;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** The numbers of a replica's own and received changes, through all incarnations. Thread-safe. */
@@ -21,18 +20,24 @@ final class ChangeNumbers implements ChangeTracker {
   private final Executor executor;
   private final Set<Long> incarnations = ConcurrentHashMap.newKeySet();
   private final Map<Long, ReceivedChanges> received = new ConcurrentHashMap<>();
-  private final AtomicBoolean dependsOnReceived = new AtomicBoolean();
-  private final Map<Long, Long> dependencies = new HashMap<>();
+  private final ChangeDependencies dependencies;
   private volatile long writer;
   private volatile @Nullable ChangeExchange exchange;
 
   ChangeNumbers(ChangeLog log, Executor executor) {
     this.log = log;
     this.executor = executor;
+    this.dependencies =
+        new ChangeDependencies(
+            log,
+            sender -> incarnations.contains(sender) ? Long.MAX_VALUE : stable(sender),
+            this::isTrusted);
   }
 
   /** Begins an incarnation. */
   void attach(long incarnation, ChangeExchange next) {
+    // Tokens leave out the changes that became stable while this worker was not a member.
+    received.clear();
     incarnations.add(incarnation);
     writer = incarnation;
     exchange = next;
@@ -44,41 +49,41 @@ final class ChangeNumbers implements ChangeTracker {
 
   /** Forgets the writers that are not members, if there are too many. */
   void prune(Set<Long> members) {
+    dependencies.prune(members::contains);
     if (received.size() > MAX_WRITERS) {
       received.keySet().retainAll(members);
     }
   }
 
-  /** Tests whether the changes of a worker may reach the others at quite different times. */
-  boolean isPaced() {
+  private boolean isTrusted(long sender) {
     ChangeExchange current = exchange;
-    return current != null && current.isPaced();
+    return current != null && current.isTrusted(sender);
   }
 
-  /**
-   * Records an update whose delta does not have its whole effect: it has removed an entry, whose
-   * earlier values another worker has replaced, or another worker has already made its change.
-   */
-  void dependOnReceived() {
-    dependsOnReceived.set(true);
+  /** See {@link ChangeDependencies#add}. */
+  void onMerged(StateToken sources) {
+    dependencies.add(sources);
+  }
+
+  /** Returns changes that give a worker all that this replica has now. */
+  StateToken sources() {
+    StateToken others = StateToken.of(dependencies.ofReplica());
+    return others.merge(own());
+  }
+
+  /** Returns the changes that were made on this replica. */
+  StateToken own() {
+    return StateToken.of(writer, lastChange());
+  }
+
+  @Override
+  public void dependOnReceived() {
+    dependencies.onRemoval();
   }
 
   @Override
   public Map<Long, Long> dependencies() {
-    ChangeExchange current = exchange;
-    return current != null && current.isPaced() ? updateDependencies(current) : Map.of();
-  }
-
-  private synchronized Map<Long, Long> updateDependencies(ChangeExchange current) {
-    if (dependsOnReceived.getAndSet(false)) {
-      received.forEach((sender, changes) ->
-          dependencies.put(sender, changes.sendsChanges() ? changes.complete() : 0));
-    }
-    dependencies
-        .entrySet()
-        .removeIf(each ->
-            current.link(each.getKey()).isEmpty() || each.getValue() <= stable(each.getKey()));
-    return Map.copyOf(dependencies);
+    return dependencies.ofRemovals();
   }
 
   @Override

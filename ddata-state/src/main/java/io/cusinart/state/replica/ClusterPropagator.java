@@ -1,6 +1,7 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.api.state.Consistency;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.state.crdt.Bucket;
 import java.time.Duration;
@@ -41,8 +42,9 @@ final class ClusterPropagator implements ChangePropagator {
 
     /** Completes when enough workers have merged a delta, and stored it if it is durable. */
     default CompletionStage<Void> write(
-        int ordinal, Bucket delta, IntUnaryOperator needed, Duration patience) {
-      return ask(new ReplicaRequest(ordinal, BucketWire.bytes(delta)), needed, patience, _ -> {});
+        int ordinal, Bucket delta, StateToken sources, IntUnaryOperator needed, Duration patience) {
+      return ask(
+          new ReplicaRequest(ordinal, BucketWire.bytes(delta), sources), needed, patience, _ -> {});
     }
   }
 
@@ -139,6 +141,7 @@ final class ClusterPropagator implements ChangePropagator {
             .write(
                 slot.id().ordinal(),
                 batch.delta(),
+                batch.whole() ? replica.numbers().sources() : replica.numbers().own(),
                 reachOf(batch.level()),
                 ConsistencyTimeouts.timeoutOf(batch.level()))
             .whenCompleteAsync(
@@ -181,7 +184,7 @@ final class ClusterPropagator implements ChangePropagator {
           if (answer.spread()) {
             replica.spread().onReported(key.slot().id().ordinal());
           }
-          replica.merge(key.slot(), BucketWire.read(answer.bucket().array()));
+          replica.merge(key.slot(), BucketWire.read(answer.bucket().array()), answer.sources());
         });
   }
 

@@ -1,5 +1,6 @@
 package io.cusinart.state.replica;
 
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.services.MessageCodec;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
@@ -25,6 +26,7 @@ enum PeerRequestCodec implements MessageCodec<PeerRequest> {
   private static final int STABLE = 10;
   private static final int DELTA = 11;
   private static final int CHECKSUM = 12;
+  private static final int SOURCES = 13;
 
   // The values of KIND.
   private static final int BUCKET = 0;
@@ -62,7 +64,7 @@ enum PeerRequestCodec implements MessageCodec<PeerRequest> {
             .flag(LISTS_EMPTY, bucket.listsEmpty())
             .fixed(DIGEST, bucket.digest());
         writeDots(bucket.seen(), target);
-        target.fixed(CHECKSUM, bucket.checksum());
+        target.fixed(CHECKSUM, bucket.checksum()).bytes(SOURCES, bucket.sources().toBytes());
       }
       case PeerRequest.Changes changes -> {
         target
@@ -125,6 +127,7 @@ enum PeerRequestCodec implements MessageCodec<PeerRequest> {
     private long digest;
     private long checksum;
     private CausalContext dots = CausalContext.NONE;
+    private StateToken sources = StateToken.NONE;
     private int kind;
     private long sender;
     private long after;
@@ -144,12 +147,13 @@ enum PeerRequestCodec implements MessageCodec<PeerRequest> {
         case UP_TO -> upTo = source.number();
         case STABLE -> stable = source.number();
         case CHECKSUM -> checksum = source.fixed();
+        case SOURCES -> sources = StateToken.fromBytes(source.bytes());
         default -> source.skip();
       }
     }
 
     ReplicaRequest toBucketRequest() {
-      return new ReplicaRequest(ordinal, news, listsEmpty, digest, dots, checksum);
+      return new ReplicaRequest(ordinal, news, listsEmpty, digest, dots, checksum, sources);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.state.replica;
 
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.services.MessageCodec;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.PeerProtocol.Limits;
@@ -47,6 +48,7 @@ final class PeerWire {
     private static final int PARTIAL = 6;
     private static final int SPREAD = 7;
     private static final int STARTING = 8;
+    private static final int SOURCES = 9;
 
     @Override
     public int sizeOf(ReplicaReply reply) {
@@ -71,7 +73,8 @@ final class PeerWire {
           .number(NUMBER, reply.number())
           .flag(PARTIAL, reply.partial())
           .flag(SPREAD, reply.spread())
-          .flag(STARTING, reply.starting());
+          .flag(STARTING, reply.starting())
+          .bytes(SOURCES, reply.sources().toBytes());
     }
 
     @Override
@@ -84,6 +87,7 @@ final class PeerWire {
       boolean partial = false;
       boolean spread = false;
       boolean starting = false;
+      StateToken sources = StateToken.NONE;
       for (int field; (field = source.next()) != 0; ) {
         switch (field) {
           case REFUSAL -> refusal = source.text();
@@ -94,6 +98,7 @@ final class PeerWire {
           case PARTIAL -> partial = source.flag();
           case SPREAD -> spread = source.flag();
           case STARTING -> starting = source.flag();
+          case SOURCES -> sources = StateToken.fromBytes(source.bytes());
           default -> source.skip();
         }
       }
@@ -105,7 +110,8 @@ final class PeerWire {
           number,
           partial,
           spread,
-          starting);
+          starting,
+          sources);
     }
   }
 }

@@ -16,7 +16,6 @@ final class ReceivedChanges {
   private volatile long complete;
 
   private volatile long stable;
-  private volatile boolean sendsChanges;
 
   // The latest changes that have arrived without a gap between them.
   private long latestAfter;
@@ -34,13 +33,7 @@ final class ReceivedChanges {
     return stable;
   }
 
-  /** Tests if the writer has sent changes. The first number of an idle one never becomes stable. */
-  boolean sendsChanges() {
-    return sendsChanges;
-  }
-
   synchronized void recordStable(long number) {
-    sendsChanges = true;
     stable = Math.max(stable, number);
   }
 

@@ -1,6 +1,7 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.EncodedValue;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.Locale;
  * @param spread true if the requested bucket is the home of a spread collection
  * @param starting true if the sender is still fetching the state, and may lack writes that it or
  *     its predecessor has confirmed
+ * @param sources {@linkplain ChangeNumbers#sources changes that cover} the bucket
  */
 record ReplicaReply(
     String refusal,
@@ -29,13 +31,23 @@ record ReplicaReply(
     long number,
     boolean partial,
     boolean spread,
-    boolean starting) {
+    boolean starting,
+    StateToken sources) {
 
   /** Confirms that changes were merged, and stored if the bucket is durable. */
   static final ReplicaReply DONE = new ReplicaReply("", EncodedValue.EMPTY);
 
   ReplicaReply(String refusal, EncodedValue bucket) {
-    this(refusal, bucket, EncodedValue.EMPTY, EncodedValue.EMPTY, 0, false, false, false);
+    this(
+        refusal,
+        bucket,
+        EncodedValue.EMPTY,
+        EncodedValue.EMPTY,
+        0,
+        false,
+        false,
+        false,
+        StateToken.NONE);
   }
 
   static ReplicaReply listing(BitSet empty, EncodedValue digests, long number) {
@@ -47,7 +59,8 @@ record ReplicaReply(
         number,
         false,
         false,
-        false);
+        false,
+        StateToken.NONE);
   }
 
   static ReplicaReply confirming(long number) {
@@ -55,12 +68,20 @@ record ReplicaReply(
   }
 
   /** Returns the content of a bucket, or a refusal if it exceeds the size limit of messages. */
-  static ReplicaReply of(BucketDiff diff, boolean spread) {
+  static ReplicaReply of(BucketDiff diff, boolean spread, StateToken sources) {
     Bucket bucket = diff.delta();
     EncodedValue bytes = BucketWire.bytes(bucket);
     return bytes.size() <= PeerWire.MOST
         ? new ReplicaReply(
-            "", bytes, EncodedValue.EMPTY, EncodedValue.EMPTY, 0, diff.partial(), spread, false)
+            "",
+            bytes,
+            EncodedValue.EMPTY,
+            EncodedValue.EMPTY,
+            0,
+            diff.partial(),
+            spread,
+            false,
+            sources)
         : refused(
             String.format(
                 Locale.ROOT,
@@ -75,7 +96,8 @@ record ReplicaReply(
   }
 
   ReplicaReply asStarting() {
-    return new ReplicaReply(refusal, bucket, empty, digests, number, partial, spread, true);
+    return new ReplicaReply(
+        refusal, bucket, empty, digests, number, partial, spread, true, sources);
   }
 
   /** Returns this reply, or throws its refusal. */

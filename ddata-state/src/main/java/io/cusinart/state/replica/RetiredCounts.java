@@ -1,5 +1,6 @@
 package io.cusinart.state.replica;
 
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.CausalContext;
 import io.cusinart.state.crdt.CausalContext.Range;
@@ -149,7 +150,7 @@ final class RetiredCounts {
         });
     if (!folded.isEmpty()) {
       folds.put(slot, new Folds(nowMillis, folded));
-      replica.merge(slot, builder.delta());
+      replica.merge(slot, builder.delta(), StateToken.NONE);
     }
   }
 

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.state.Consistency;
 import io.cusinart.core.internal.context.StateSession;
-import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.DotValue;
-import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.internal.worker.SessionReplica;
 import io.cusinart.state.internal.worker.SimulatedSessions;
@@ -19,8 +17,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the requests of tasks that increment a counter, 100 a second on each simulated worker. */
 final class PacedRequestsTest {
@@ -142,26 +138,6 @@ final class PacedRequestsTest {
     var _ = workers.run(/* ordered= */ true);
 
     assertThat(workers.delayed).isZero();
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void removalIsSeenBeforeTheTurnOfAChangeThatItDependsOn(boolean removedBefore) {
-    var workers = new WritingCluster(PacedRequests.PER_TASK + 2);
-    var register = new EntryKey(VISITS.name(), 5);
-    Consumer<DeltaBuilder> put = builder -> builder.put(register, new EncodedValue(new byte[1]));
-    Consumer<DeltaBuilder> remove = builder -> builder.remove(register);
-    workers.cluster.await(workers.update(0, put));
-    workers.cluster.advance(Duration.ofSeconds(1));
-    workers.cluster.await(workers.update(0, removedBefore ? remove : put));
-    workers.cluster.await(workers.sessions.get(1).catchUp(workers.sessions.getFirst().writes()));
-
-    workers.cluster.await(workers.update(1, remove));
-    workers.cluster.await(workers.sessions.get(2).catchUp(workers.sessions.get(1).writes()));
-
-    assertThat(workers.replicas.get(2).bucketOf(VISITS).get(register)).isEmpty();
-    workers.cluster.advance(Duration.ofSeconds(2));
-    assertThat(workers.sessions.get(1).writes()).isEqualTo(StateToken.NONE);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.Fuzz;
 import io.cusinart.core.Golden;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.services.MessageCodec;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
@@ -30,6 +31,9 @@ final class PeerWireTest {
 
   private static final ReplicaRequest NEWS =
       new ReplicaRequest(1_500, new EncodedValue(new byte[] {1, 2}));
+  private static final StateToken SOURCES = StateToken.of(-2, 9).merge(StateToken.of(3, 4));
+  private static final ReplicaRequest NEWS_WITH_SOURCES =
+      new ReplicaRequest(7, NEWS.news(), SOURCES);
   private static final ReplicaRequest WHOLE = new ReplicaRequest(7, new EncodedValue(new byte[0]));
   private static final CausalContext DOTS =
       CausalContext.NONE.with(new CausalContext.Range(5, 1, 3));
@@ -69,7 +73,9 @@ final class PeerWireTest {
         ReplicaReply.listing(BitSet.valueOf(new long[] {0x105}), EncodedValue.EMPTY, 0));
     check("Read", REQUESTS, READ);
     check(
-        "ReadByChecksum", REQUESTS, new ReplicaRequest(7, EncodedValue.EMPTY, false, 1, DOTS, -3));
+        "ReadByChecksum",
+        REQUESTS,
+        new ReplicaRequest(7, EncodedValue.EMPTY, false, 1, DOTS, -3, StateToken.NONE));
     check("Changes", REQUESTS, CHANGES);
     check("Flush", REQUESTS, new PeerRequest.Flush(-2));
     check("Pull", REQUESTS, new PeerRequest.Pull(-2, 7));
@@ -78,7 +84,13 @@ final class PeerWireTest {
     check(
         "Part",
         REPLIES,
-        ReplicaReply.of(new BucketDiff(Bucket.EMPTY.withContext(DOTS), true), true));
+        ReplicaReply.of(
+            new BucketDiff(Bucket.EMPTY.withContext(DOTS), true), true, StateToken.NONE));
+    check("NewsWithSources", REQUESTS, NEWS_WITH_SOURCES);
+    check(
+        "BucketWithSources",
+        REPLIES,
+        ReplicaReply.of(new BucketDiff(Bucket.EMPTY.withContext(DOTS), false), false, SOURCES));
   }
 
   /** Turns red when the limit is left to the channel, which would then send no reply. */
@@ -89,7 +101,9 @@ final class PeerWireTest {
 
     ReplicaReply answer =
         ReplicaReply.of(
-            new BucketDiff(Bucket.EMPTY.withContext(CausalContext.of(ranges)), false), false);
+            new BucketDiff(Bucket.EMPTY.withContext(CausalContext.of(ranges)), false),
+            false,
+            StateToken.NONE);
 
     assertThat(answer.refusal())
         .contains("more than the 4,194,304 of a message: it has the ids of 400,000 nodes");
@@ -102,7 +116,7 @@ final class PeerWireTest {
             ProtocolFailure.class,
             bytes -> assertThat(REQUESTS.read(new ProtobufReader(bytes))).isNotNull())
         .with(
-            Stream.of(NEWS, WHOLE, LIST_EMPTY, READ, CHANGES, RETIRE)
+            Stream.of(NEWS, NEWS_WITH_SOURCES, WHOLE, LIST_EMPTY, READ, CHANGES, RETIRE)
                 .map(each -> bytes(REQUESTS, each)));
   }
 

@@ -268,6 +268,13 @@ public final class SimulatedReplicas {
     lifecycle(worker).exchange().ifPresent(each -> cluster.await(each.repairAll()));
   }
 
+  /** Merges all buckets of one worker into those of another, as Pekko's replicator does. */
+  void gossip(int from, int to) {
+    for (BucketSlot slot : get(from).slots()) {
+      get(to).slots().get(slot.id().ordinal()).joinFromStore(slot.bucket());
+    }
+  }
+
   /** Repairs all replicas until they are equal. */
   public void converge() {
     await(

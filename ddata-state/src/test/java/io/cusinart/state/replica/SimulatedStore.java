@@ -49,7 +49,7 @@ final class SimulatedStore implements BucketStore {
 
   private void load() {
     disk.forEach((id, bucket) ->
-        replica.slots().get(id.ordinal()).join(BucketWire.read(BucketWire.write(bucket))));
+        replica.slots().get(id.ordinal()).joinFromStore(BucketWire.read(BucketWire.write(bucket))));
     loaded = true;
     for (BucketSlot slot : replica.slots()) {
       if (slot.id().durable() && (!slot.isEmpty() || slot.hasWaitingBatch(Consistency.local()))) {

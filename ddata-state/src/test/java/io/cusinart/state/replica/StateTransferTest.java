@@ -3,6 +3,7 @@ package io.cusinart.state.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.state.Consistency;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
@@ -53,7 +54,7 @@ final class StateTransferTest {
 
     @Override
     public void fetch(BucketSlot slot, Consistency level, CompletableFuture<Void> done) {
-      replica.merge(slot, known);
+      replica.merge(slot, known, StateToken.NONE);
       done.complete(null);
     }
 

@@ -180,10 +180,16 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
       Supplier<CompletionStage<Void>> fetch,
       Remover remover) {
     if (isLocal()) {
-      return firstStep.get();
+      return dependOnReceived(firstStep.get());
     }
     Map<Integer, Bucket> before = snapshot(parts);
-    return allOf(List.of(firstStep.get(), removeFetched(before, fetch.get(), remover)));
+    return dependOnReceived(
+        allOf(List.of(firstStep.get(), removeFetched(before, fetch.get(), remover))));
+  }
+
+  /** Makes the tasks that follow a removal or an update see all that this node had by its end. */
+  <R> CompletionStage<R> dependOnReceived(CompletionStage<R> call) {
+    return call.whenComplete((_, _) -> replica.changes().dependOnReceived());
   }
 
   private CompletionStage<Void> removeFetched(

@@ -90,10 +90,12 @@ public final class SessionReplica implements StateSession.LocalReplica {
 
   @Override
   public StateToken writes() {
+    StateToken dependencies = StateToken.of(changes.dependencies());
     long writer = changes.writer();
     long last = changes.lastChange();
-    StateToken own = last <= changes.stable(writer) ? StateToken.NONE : StateToken.of(writer, last);
-    return own.merge(StateToken.of(changes.dependencies()));
+    return dependencies.isEmpty() && last <= changes.stable(writer)
+        ? StateToken.NONE
+        : StateToken.of(writer, last).merge(dependencies);
   }
 
   @Override
