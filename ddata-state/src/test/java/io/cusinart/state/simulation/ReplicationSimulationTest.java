@@ -30,7 +30,7 @@ final class ReplicationSimulationTest {
 
   @Test
   void everyReadAgreesWithTheWrites() throws IOException {
-    for (int i = 0; i < TestSeed.count(8); i++) {
+    for (int i = 0; i < TestSeed.count(6); i++) {
       CallHistory history = run(TestSeed.get() + i);
       assertThat(history.reads()).isPositive();
       assertThat(history.awaitedTokens()).isPositive();

@@ -54,7 +54,8 @@ final class Scenario {
 
   Scenario(long seed, Path folder) {
     random = TestSeed.random(seed);
-    size = any(List.of(3, 3, 3, 4, 5));
+    // More than nine workers take turns to send their changes.
+    size = random.nextInt(8) == 0 ? any(List.of(10, 12)) : any(List.of(3, 3, 3, 4, 5));
     boolean disks = random.nextInt(4) > 0;
     durable = disks && random.nextInt(3) > 0;
     boolean large = random.nextBoolean();

@@ -131,7 +131,7 @@ final class Workload {
     }
   }
 
-  /** Few writes pass a token, because a reader that waits for one speeds up the replication. */
+  /** Few puts pass a token, because a reader that waits for one speeds up the replication. */
   private void write(WorkerRun run, Element element) {
     boolean oversized = large && random.nextInt(60) == 0;
     if (oversized) {
@@ -144,7 +144,7 @@ final class Workload {
     RecordedWrite write = history.writesTo(element).getLast();
     inFlight.add(element);
     var _ = written.thenRun(() -> readBack(element));
-    if (oversized || random.nextInt(5) == 0) {
+    if (oversized || write.removal || random.nextInt(5) == 0) {
       var _ = written.thenRun(() -> submissions.add(new Submission(write, element)));
     }
   }
