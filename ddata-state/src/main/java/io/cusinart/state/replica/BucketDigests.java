@@ -60,8 +60,8 @@ final class BucketDigests {
 
   /** Returns the ordinals of the slots for which the sender of a reply has nothing new. */
   static BitSet unchanged(List<BucketSlot> slots, ReplicaReply reply) {
-    BitSet unchanged = BitSet.valueOf(reply.empty().array());
-    ByteBuffer digests = ByteBuffer.wrap(reply.digests().array());
+    BitSet unchanged = BitSet.valueOf(reply.listed().empty().array());
+    ByteBuffer digests = ByteBuffer.wrap(reply.listed().digests().array());
     for (int i = 0; i < slots.size() && digests.remaining() >= Long.BYTES; i++) {
       if (!unchanged.get(i) && digests.getLong() == slots.get(i).digest()) {
         unchanged.set(i);

@@ -54,8 +54,8 @@ final class PeerWire {
     public int sizeOf(ReplicaReply reply) {
       return ByteBufUtil.utf8Bytes(reply.refusal())
           + reply.bucket().size()
-          + reply.empty().size()
-          + reply.digests().size();
+          + reply.listed().empty().size()
+          + reply.listed().digests().size();
     }
 
     @Override
@@ -68,8 +68,8 @@ final class PeerWire {
       target
           .text(REFUSAL, reply.refusal())
           .bytes(BUCKET, reply.bucket().array())
-          .bytes(EMPTY, reply.empty().array())
-          .bytes(DIGESTS, reply.digests().array())
+          .bytes(EMPTY, reply.listed().empty().array())
+          .bytes(DIGESTS, reply.listed().digests().array())
           .number(NUMBER, reply.number())
           .flag(PARTIAL, reply.partial())
           .flag(SPREAD, reply.spread())
@@ -105,8 +105,7 @@ final class PeerWire {
       return new ReplicaReply(
           refusal,
           new EncodedValue(bucket),
-          new EncodedValue(empty),
-          new EncodedValue(digests),
+          new ReplicaReply.Listing(new EncodedValue(empty), new EncodedValue(digests)),
           number,
           partial,
           spread,

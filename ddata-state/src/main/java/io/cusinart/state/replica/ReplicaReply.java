@@ -13,8 +13,7 @@ import java.util.Locale;
  *
  * @param refusal the reason if the request failed; empty if it succeeded
  * @param bucket the requested bucket, encoded by {@link BucketWire}; empty otherwise
- * @param empty if requested, the ordinals of the empty buckets, as by {@link BitSet#toByteArray}
- * @param digests the digests of the other buckets, 8 bytes each
+ * @param listed the buckets of the sender, if a listing was requested
  * @param number the number of a change: with digests, the last one that they cover; in reply to
  *     changes, that up to which the receiver has all
  * @param partial see {@link BucketDiff#partial}
@@ -26,36 +25,35 @@ import java.util.Locale;
 record ReplicaReply(
     String refusal,
     EncodedValue bucket,
-    EncodedValue empty,
-    EncodedValue digests,
+    Listing listed,
     long number,
     boolean partial,
     boolean spread,
     boolean starting,
     StateToken sources) {
 
+  /**
+   * The buckets of a replica.
+   *
+   * @param empty the ordinals of the empty buckets, as by {@link BitSet#toByteArray}
+   * @param digests the digests of the other buckets, 8 bytes each
+   */
+  record Listing(EncodedValue empty, EncodedValue digests) {
+    static final Listing NONE = new Listing(EncodedValue.EMPTY, EncodedValue.EMPTY);
+  }
+
   /** Confirms that changes were merged, and stored if the bucket is durable. */
   static final ReplicaReply DONE = new ReplicaReply("", EncodedValue.EMPTY);
 
   ReplicaReply(String refusal, EncodedValue bucket) {
-    this(
-        refusal,
-        bucket,
-        EncodedValue.EMPTY,
-        EncodedValue.EMPTY,
-        0,
-        false,
-        false,
-        false,
-        StateToken.NONE);
+    this(refusal, bucket, Listing.NONE, 0, false, false, false, StateToken.NONE);
   }
 
   static ReplicaReply listing(BitSet empty, EncodedValue digests, long number) {
     return new ReplicaReply(
         "",
         EncodedValue.EMPTY,
-        new EncodedValue(empty.toByteArray()),
-        digests,
+        new Listing(new EncodedValue(empty.toByteArray()), digests),
         number,
         false,
         false,
@@ -72,16 +70,7 @@ record ReplicaReply(
     Bucket bucket = diff.delta();
     EncodedValue bytes = BucketWire.bytes(bucket);
     return bytes.size() <= PeerWire.MOST
-        ? new ReplicaReply(
-            "",
-            bytes,
-            EncodedValue.EMPTY,
-            EncodedValue.EMPTY,
-            0,
-            diff.partial(),
-            spread,
-            false,
-            sources)
+        ? new ReplicaReply("", bytes, Listing.NONE, 0, diff.partial(), spread, false, sources)
         : refused(
             String.format(
                 Locale.ROOT,
@@ -96,8 +85,7 @@ record ReplicaReply(
   }
 
   ReplicaReply asStarting() {
-    return new ReplicaReply(
-        refusal, bucket, empty, digests, number, partial, spread, true, sources);
+    return new ReplicaReply(refusal, bucket, listed, number, partial, spread, true, sources);
   }
 
   /** Returns this reply, or throws its refusal. */
