@@ -185,7 +185,10 @@ final class AttemptBody {
    */
   Reply run() {
     try {
-      Optional<Reply> reply = openScope().or(this::loadInputs);
+      Optional<Reply> reply = openScope();
+      if (reply.isEmpty()) {
+        reply = loadInputs();
+      }
       if (reply.isEmpty() && IsolationHeaders.isIn(task.originOrNone().headers())) {
         isolated = new IsolatedAttempt(attempt, scope);
         reply = isolated.run();

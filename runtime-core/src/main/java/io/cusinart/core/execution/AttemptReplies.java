@@ -4,6 +4,7 @@ import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplyCodec;
 import io.cusinart.core.protocol.ReplySender;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,12 +94,12 @@ final class AttemptReplies {
     return heldBytes;
   }
 
-  /** Runs an action when all replies so far were sent. */
-  void afterAll(Runnable action) {
+  /** Passes an object to an action when all replies so far were sent. Usually allocates nothing. */
+  <T> void afterAll(Consumer<T> action, T argument) {
     if (sent.isDone()) {
-      action.run();
+      action.accept(argument);
     } else {
-      append(NOW, action);
+      append(NOW, () -> action.accept(argument));
     }
   }
 

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -79,6 +80,8 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private final WorkerPool cpu;
   private final WorkerPool blocking;
   private final Map<AttemptKey, TaskAttempt> attempts = new ConcurrentHashMap<>();
+  private final Consumer<TaskAttempt> forget = each -> attempts.remove(each.task().key(), each);
+  private final TaskAttempt.EndListener endListener = this::onEnd;
   private final AdaptiveSweep sweeping = new AdaptiveSweep();
   private final DepartedSubmitters departed = new DepartedSubmitters();
   private final RejectionReplies rejections;
@@ -135,12 +138,9 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     return new WorkerPool(size, settings.lanes(), factory, memory, this::removeAttempt);
   }
 
-  /**
-   * Forgets an attempt that has made its last reply, as soon as that was sent, so that {@code
-   * Missing} never overtakes it.
-   */
+  /** Forgets an attempt once its last reply was sent, which {@code Missing} must not overtake. */
   private void removeAttempt(TaskAttempt attempt) {
-    attempt.replies.afterAll(() -> attempts.remove(attempt.task().key(), attempt));
+    attempt.replies.afterAll(forget, attempt);
     monitor.onAnswered(attempt);
   }
 
@@ -184,7 +184,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     if (lacksDescriptors) {
       return Optional.of(rejections.noDescriptors(task));
     }
-    var attempt = new TaskAttempt(task, replies, context, this::onEnd);
+    var attempt = new TaskAttempt(task, replies, context, endListener);
     attempts.put(task.key(), attempt);
     sweeping.requestFrequentSweeps();
     statistics.addBacklog(task);
