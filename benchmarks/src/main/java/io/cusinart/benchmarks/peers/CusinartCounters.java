@@ -29,6 +29,7 @@ public final class CusinartCounters implements CounterPeer {
     return List.of(
         "StateManager.pnCounter(name).increment(), at Consistency.local() and"
             + " Consistency.majority(5 s)",
+        "here: at Consistency.local(), a write outside a task is acknowledged when a second member has it",
         "cusinart.cluster.size = 3; in memory, as all others are; other settings are defaults");
   }
 
