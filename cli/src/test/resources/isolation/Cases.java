@@ -156,7 +156,7 @@ class Cases {
       return List.of(own.get(), task.service(Entities.class).stored("total", new Total(0)).ask(key, 4L).join(),
           store.get(key), Stages.join(log.read(offset, 1)).getFirst().text(), files.list(key, "").size()).toString();
     }, name).join() + " " + counter.get());
-    IO.println("unawaited writes: " + client.engine().submit((key, task) -> {
+    IO.println("unawaited: " + client.engine().submit((key, task) -> {
       range(3_000).forEach(task.state().orSet(key)::add);
       return key;
     }, name + "-set").join().transform(key -> client.services().service(io.cusinart.api.state.StateManager.class).orSet(key).blocking().size()));

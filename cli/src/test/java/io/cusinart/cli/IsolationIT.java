@@ -148,10 +148,7 @@ final class IsolationIT {
 
       assertThat(lines)
           .containsSubsequence(FEATURES)
-          .contains(
-              "stores: [5, 4, value, signed in, 1] 5",
-              "unawaited writes: 3000",
-              "caught: fallback");
+          .contains("stores: [5, 4, value, signed in, 1] 5", "unawaited: 3000", "caught: fallback");
       assertThat(String.join("\n", lines))
           .containsPattern("declared: 300, java.lang.OutOfMemoryError.*heap of 576 MiB")
           .containsPattern("huge: .*rejected.*MiB to spare")

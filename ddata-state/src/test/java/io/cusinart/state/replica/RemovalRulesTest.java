@@ -114,14 +114,14 @@ final class RemovalRulesTest {
     SUSPECTED_WRITER
   }
 
-  private static final class Workers {
+  private static final class RemovalCluster {
     final SimulatedCluster cluster;
     final SimulatedReplicas replicas;
     final List<StateManager> states;
     final List<SessionReplica> sessions;
     final LongAdder misses = new LongAdder();
 
-    Workers(int size) {
+    RemovalCluster(int size) {
       cluster = new SimulatedCluster(size, 1);
       cluster.setLatency(Duration.ZERO, Duration.ofNanos(100_000));
       replicas =
@@ -195,7 +195,7 @@ final class RemovalRulesTest {
   @ParameterizedTest
   @EnumSource
   void entryThatAnotherWorkerHasRemovedFirstIsNotRead(Removal kind) {
-    var workers = new Workers(3);
+    var workers = new RemovalCluster(3);
     workers.prepare(kind, Set.of(REMOVER));
     workers.cluster.await(kind.remove(workers.states.get(WRITER)));
     workers.pass(100);
@@ -206,15 +206,15 @@ final class RemovalRulesTest {
   @ParameterizedTest
   @EnumSource
   void overwrittenValueOfARemovedEntryIsNotRead(Route route) {
-    checkOverwritten(new Workers(route == Route.REPAIR_FROM_RELAY ? 4 : 3), route);
+    checkOverwritten(new RemovalCluster(route == Route.REPAIR_FROM_RELAY ? 4 : 3), route);
   }
 
   @Test
   void overwrittenValueIsNotReadOnAPacedCluster() {
-    checkOverwritten(new Workers(PacedRequests.PER_TASK + 2), Route.MAJORITY_READ);
+    checkOverwritten(new RemovalCluster(PacedRequests.PER_TASK + 2), Route.MAJORITY_READ);
   }
 
-  private static void checkOverwritten(Workers workers, Route route) {
+  private static void checkOverwritten(RemovalCluster workers, Route route) {
     Removal kind = Removal.MAP_REMOVE;
     workers.prepare(
         kind,
@@ -242,7 +242,7 @@ final class RemovalRulesTest {
     workers.checkRemoval(kind);
   }
 
-  private static void repairFromRelay(Workers workers) {
+  private static void repairFromRelay(RemovalCluster workers) {
     ChangeExchange exchange = workers.replicas.lifecycle(REMOVER).exchange().orElseThrow();
     long relay = workers.replicas.get(RELAY).changes().writer();
     workers.cluster.await(exchange.link(relay).orElseThrow().repair().loop().request());
@@ -250,7 +250,7 @@ final class RemovalRulesTest {
 
   @Test
   void overwrittenValueIsNotReadAfterTheFirstPartOfLargeChanges() {
-    var workers = new Workers(3);
+    var workers = new RemovalCluster(3);
     workers.prepare(Removal.MAP_REMOVE, Set.of());
     workers.replicas.intercept(each ->
         each.refuseIf(
@@ -270,7 +270,7 @@ final class RemovalRulesTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void rejoinedWorkerReadsNoEntryThatWasRemovedWhileItWasAway(boolean removerHasWritten) {
-    var workers = new Workers(3);
+    var workers = new RemovalCluster(3);
     if (removerHasWritten) {
       workers.cluster.await(workers.states.get(REMOVER).flag("another").enable());
     }
@@ -287,7 +287,7 @@ final class RemovalRulesTest {
 
   @Test
   void putDependsOnNoOtherWriter() {
-    var workers = new Workers(3);
+    var workers = new RemovalCluster(3);
     workers.prepare(Removal.MAP_REMOVE, Set.of(REMOVER));
     workers.cluster.await(Removal.MAP_REMOVE.put(workers.states.get(WRITER), Consistency.local()));
     workers.pass(100);
@@ -301,7 +301,7 @@ final class RemovalRulesTest {
   @ParameterizedTest
   @CsvSource({"3, false", "3, true", "12, false", "12, true"})
   void frequentRemovalsFromALargeMapSendNoWholeBuckets(int size, boolean putsAtMajority) {
-    var workers = new Workers(size);
+    var workers = new RemovalCluster(size);
     int keys = 1_000;
     int calls = 300;
     String value = "x".repeat(100);

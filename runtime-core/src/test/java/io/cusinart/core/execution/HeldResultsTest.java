@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A worker with one thread, whose writes reach a second worker only when the test says so. */
+@Tag("cluster")
 @Timeout(60)
 final class HeldResultsTest {
 
@@ -173,7 +174,6 @@ final class HeldResultsTest {
   }
 
   @Test
-  @Tag("cluster")
   void resultIsStoredOnlyAfterTheWritesOfItsTask() throws InterruptedException {
     var stored = new LinkedBlockingQueue<String>();
     var store =

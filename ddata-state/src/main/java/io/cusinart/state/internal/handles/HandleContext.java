@@ -7,6 +7,7 @@ import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.internal.WriteCompletion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

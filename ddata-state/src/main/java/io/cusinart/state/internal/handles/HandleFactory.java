@@ -15,6 +15,7 @@ import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.api.state.Versioned;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.internal.WriteCompletion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

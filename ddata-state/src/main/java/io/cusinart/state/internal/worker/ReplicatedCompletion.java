@@ -2,7 +2,7 @@ package io.cusinart.state.internal.worker;
 
 import io.cusinart.api.state.Consistency;
 import io.cusinart.core.execution.BodyThreads;
-import io.cusinart.state.internal.handles.WriteCompletion;
+import io.cusinart.state.internal.WriteCompletion;
 import io.cusinart.state.replica.Replica;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

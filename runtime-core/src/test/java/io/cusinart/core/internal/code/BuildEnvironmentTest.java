@@ -18,6 +18,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which properties and variables the classes of a shipped build get from the JDK. */
+@Tag("cluster")
 final class BuildEnvironmentTest {
 
   private static final ProgramEnvironment SHOP =

@@ -1,4 +1,4 @@
-package io.cusinart.state.internal.handles;
+package io.cusinart.state.internal;
 
 import io.cusinart.api.state.Consistency;
 import java.util.concurrent.CompletionStage;
