@@ -130,10 +130,10 @@ final class JavadocExamplesTest {
         };
     cluster.engine().mapAll(visit, List.of("home", "about", "home"));
     StateManager state = cluster.services().service(StateManager.class);
-    int pages = state.orSet("pages").blocking().size(); // 2
+    int visited = state.orSet("pages").blocking().size(); // 2
     // end::state
 
-    assertThat(pages).isEqualTo(2);
+    assertThat(visited).isEqualTo(2);
   }
 
   @Test
