@@ -4,7 +4,6 @@ import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplyCodec;
 import io.cusinart.core.protocol.ReplySender;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,12 +93,12 @@ final class AttemptReplies {
     return heldBytes;
   }
 
-  /** Passes an object to an action when all replies so far were sent. Usually allocates nothing. */
-  <T> void afterAll(Consumer<T> action, T argument) {
+  /** Runs an action when all replies so far were sent. */
+  void afterAll(Runnable action) {
     if (sent.isDone()) {
-      action.accept(argument);
+      action.run();
     } else {
-      append(NOW, () -> action.accept(argument));
+      append(NOW, action);
     }
   }
 

@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -80,7 +79,6 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private final WorkerPool cpu;
   private final WorkerPool blocking;
   private final Map<AttemptKey, TaskAttempt> attempts = new ConcurrentHashMap<>();
-  private final Consumer<TaskAttempt> forget = each -> attempts.remove(each.task().key(), each);
   private final TaskAttempt.EndListener endListener = this::onEnd;
   private final AdaptiveSweep sweeping = new AdaptiveSweep();
   private final DepartedSubmitters departed = new DepartedSubmitters();
@@ -140,7 +138,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
 
   /** Forgets an attempt once its last reply was sent, which {@code Missing} must not overtake. */
   private void removeAttempt(TaskAttempt attempt) {
-    attempt.replies.afterAll(forget, attempt);
+    attempt.replies.afterAll(() -> attempts.remove(attempt.task().key(), attempt));
     monitor.onAnswered(attempt);
   }
 
