@@ -22,7 +22,10 @@ final class ChangeLog {
   /** The memory of a delta beside its encoded bytes. */
   private static final int DELTA_BYTES = 100;
 
-  /** The deltas of the changes with a number above {@code after}, and at most {@code upTo}. */
+  /**
+   * Has all deltas with a number above {@code after} and at most {@code upTo}, and maybe earlier
+   * ones.
+   */
   record Span(long after, long upTo, List<ReplicaRequest> deltas) {
     long bytes() {
       return deltas.stream().mapToLong(each -> each.news().size() + DELTA_BYTES).sum();
@@ -39,6 +42,8 @@ final class ChangeLog {
   private final AtomicLong lastLocalWrite = new AtomicLong();
   private final Deque<Span> entries = new ArrayDeque<>();
   private long bytes;
+  private long lastGap;
+  private volatile long dropped;
   private volatile Runnable listener = () -> {};
 
   /**
@@ -95,7 +100,11 @@ final class ChangeLog {
 
   /** Moves the unsent changes into the log, and returns the latest number. */
   synchronized long seal() {
-    List<BucketSlot> slots = takeChanged(false);
+    return seal(false);
+  }
+
+  private long seal(boolean always) {
+    List<BucketSlot> slots = takeChanged(always);
     var deltas = new ArrayList<ReplicaRequest>();
     long size = 0;
     for (BucketSlot slot : slots) {
@@ -107,7 +116,7 @@ final class ChangeLog {
       }
     }
     if (size > MAX_BYTES) {
-      trim(sealed);
+      dropAll();
     } else if (!deltas.isEmpty()) {
       entries.add(new Span(sealed - 1, sealed, deltas));
       bytes += entries.getLast().bytes();
@@ -118,33 +127,44 @@ final class ChangeLog {
 
   /**
    * Returns a new number that is a gap: a worker that confirms it has all that this replica has.
+   * The earlier deltas are still sent, so that no write waits for the repair.
    */
   synchronized long addGap() {
-    takeChanged(true).forEach(BucketSlot::takeUnsent);
-    trim(sealed);
+    lastGap = seal(true);
     listener.run();
-    return sealed;
+    return lastGap;
   }
 
   /** Drops all changes without encoding them, because there is no other worker. */
   synchronized void discard() {
     takeChanged(false).forEach(BucketSlot::takeUnsent);
+    dropAll();
+  }
+
+  private void dropAll() {
     trim(sealed);
+    dropped = sealed;
+  }
+
+  /** Returns the highest number whose deltas are no longer in the log, or never were. */
+  long dropped() {
+    return dropped;
   }
 
   /** Drops the entries up to a number, and those that exceed the size limit. */
   synchronized void trim(long upTo) {
     while (!entries.isEmpty() && (entries.getFirst().upTo() <= upTo || bytes > MAX_BYTES)) {
+      dropped = entries.getFirst().upTo();
       bytes -= entries.removeFirst().bytes();
     }
   }
 
-  /** Returns the sealed changes after a number, or those of them that follow the last gap. */
+  /** Returns the logged deltas after a number, in a span that begins after the last gap. */
   synchronized Span since(long number) {
     List<Span> later =
         entries.reversed().stream().takeWhile(each -> each.upTo() > number).toList().reversed();
     return new Span(
-        later.isEmpty() ? sealed : later.getFirst().after(),
+        later.isEmpty() ? sealed : Math.max(lastGap, later.getFirst().after()),
         sealed,
         later.stream().flatMap(each -> each.deltas().stream()).toList());
   }

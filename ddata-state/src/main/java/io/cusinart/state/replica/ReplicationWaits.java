@@ -97,10 +97,10 @@ final class ReplicationWaits {
   void onConfirmed(ChangeSender sender) {
     List<CompletableFuture<Void>> ended;
     synchronized (this) {
-      if (sender.confirmed() <= confirmed) {
+      if (sender.merged() <= confirmed) {
         return;
       }
-      confirmed = sender.confirmed();
+      confirmed = sender.merged();
       silentSeconds = 0;
       if (!sender.equals(preferred) && trusted.contains(sender)) {
         preferred = sender;

@@ -133,6 +133,7 @@ abstract class LargeStateFixture {
       return turn.thenCompose(_ -> each.serve());
     });
     IntStream.range(0, 24).forEach(i -> increment(0, new Replica.Location("name" + i, false)));
+    replicas.get(0).log().discard();
     replicas.get(0).log().addGap();
   }
 }

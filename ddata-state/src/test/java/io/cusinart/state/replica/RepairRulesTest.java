@@ -96,6 +96,7 @@ final class RepairRulesTest extends LargeStateFixture {
     ChangeTracker writer = replicas.get(0).changes();
     increment(0, IN_MEMORY);
 
+    replicas.get(0).log().discard();
     replicas.get(0).log().addGap();
     pass(2_000);
 
@@ -110,6 +111,7 @@ final class RepairRulesTest extends LargeStateFixture {
         each -> isRead(each) ? slowRead.thenCompose(_ -> each.serve()) : each.serve());
     for (Replica.Location name : List.of(ON_DISK, IN_MEMORY)) {
       increment(0, name);
+      replicas.get(0).log().discard();
       replicas.get(0).log().addGap();
       pass(500);
     }
@@ -235,6 +237,7 @@ final class RepairRulesTest extends LargeStateFixture {
     ignore(each -> each.from() == 2 && isRead(each));
     ChangeTracker writer = replicas.get(0).changes();
     increment(0, IN_MEMORY);
+    replicas.get(0).log().discard();
     replicas.get(0).log().addGap();
     pass(1_000);
 

@@ -131,6 +131,22 @@ final class ReplicationWaitsTest extends LargeStateFixture {
   }
 
   @Test
+  void writesBeforeAndAfterAGapDoNotWaitForItsRepair() {
+    ignore(each -> each.request() instanceof ReplicaRequest);
+    CompletableFuture<Void> before = incrementAndReplicate();
+    replicas.get(0).log().addGap();
+    pass(20);
+    assertThat(before).isCompleted();
+    assertThat(sum(1) + sum(2)).isOne();
+
+    CompletableFuture<Void> after = incrementAndReplicate();
+    pass(20);
+
+    assertThat(after).isCompleted();
+    assertThat(Math.max(sum(1), sum(2))).isEqualTo(2);
+  }
+
+  @Test
   void readerFetchesTheWritesOfASilentWorkerFromTheOneThatHasConfirmedThem() {
     incrementUnseenByWorker2();
     StateToken token = SimulatedSessions.of(replicas, 0, _ -> {}).writes();
