@@ -72,9 +72,13 @@ final class DeclaredMemoryTest {
    * pool.
    */
   private void deferSecondTask() throws InterruptedException {
-    offer(declaring(LARGE, order(1).blocking().computing(new Gated())));
+    deferSecondTask(LARGE, LARGE);
+  }
+
+  private void deferSecondTask(long firstBytes, long secondBytes) throws InterruptedException {
+    offer(declaring(firstBytes, order(1).blocking().computing(new Gated())));
     started.acquire();
-    offer(declaring(LARGE, order(2).computing(new Size())));
+    offer(declaring(secondBytes, order(2).computing(new Size())));
     offer(order(3).computing(new Size()));
     assertReply(Reply.Completed.class, 3);
   }
@@ -96,7 +100,8 @@ final class DeclaredMemoryTest {
 
   @Test
   void taskThatWaitsForMemoryCanBeCancelled() throws InterruptedException {
-    deferSecondTask();
+    // Task 1 is small, so that task 4 fits beside it however much of the heap is in use.
+    deferSecondTask(1, Runtime.getRuntime().maxMemory() - 1);
 
     pools.cancel(Orders.key(2));
     assertReply(Reply.GivenUp.class, 2);
