@@ -28,7 +28,11 @@ final class ChangeLog {
    */
   record Span(long after, long upTo, List<ReplicaRequest> deltas) {
     long bytes() {
-      return deltas.stream().mapToLong(each -> each.news().size() + DELTA_BYTES).sum();
+      long sum = 0;
+      for (ReplicaRequest delta : deltas) {
+        sum += delta.news().size() + DELTA_BYTES;
+      }
+      return sum;
     }
   }
 
@@ -161,11 +165,15 @@ final class ChangeLog {
 
   /** Returns the logged deltas after a number, in a span that begins after the last gap. */
   synchronized Span since(long number) {
-    List<Span> later =
-        entries.reversed().stream().takeWhile(each -> each.upTo() > number).toList().reversed();
-    return new Span(
-        later.isEmpty() ? sealed : Math.max(lastGap, later.getFirst().after()),
-        sealed,
-        later.stream().flatMap(each -> each.deltas().stream()).toList());
+    long after = sealed;
+    var deltas = new ArrayList<ReplicaRequest>();
+    for (Span entry : entries.reversed()) {
+      if (entry.upTo() <= number) {
+        break;
+      }
+      after = Math.max(lastGap, entry.after());
+      deltas.addAll(entry.deltas().reversed());
+    }
+    return new Span(after, sealed, deltas.reversed());
   }
 }
