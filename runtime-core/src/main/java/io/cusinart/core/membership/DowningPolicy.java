@@ -25,8 +25,9 @@ import java.util.stream.Stream;
  *
  * <p>Each member has only a few monitors, so the absence of a report proves nothing. A node
  * therefore acts on its own {@link Evidence}: it removes only members that it has missed itself for
- * long enough, and only while a majority answers it. While the cluster has workers of an earlier
- * release, all members monitor each other and decide as early as those workers do.
+ * long enough, and only while a majority answers it. While the cluster has workers with another
+ * failure detector or resolver, all members monitor each other and decide as early as those workers
+ * do.
  */
 final class DowningPolicy {
 
@@ -37,9 +38,9 @@ final class DowningPolicy {
   enum Reason {
     UNREACHABLE(100, "unreachable from the majority of workers"),
     MINORITY(100, "partitioned from the majority of workers"),
-    /** Precedes Pekko's resolver on nodes of earlier releases, which would remove both ends. */
+    /** Precedes Pekko's resolver on the nodes that use it, which would remove both ends. */
     BAD_LINK(50, "one end of a bad link; check the network"),
-    /** Leaves time for gossip to reach a client of an earlier release before its resolver acts. */
+    /** Leaves time for gossip to reach a client with Pekko's resolver before that acts. */
     BAD_CLIENT_LINK(30, "a client with a bad link to a worker; check the network"),
     /** The silent end may have crashed, which the other workers are about to report. */
     ONE_WAY_LINK(200, "one end of a link that only one side reports as bad; check the network"),
@@ -48,11 +49,11 @@ final class DowningPolicy {
     CLIENT_LINK(100, "a client without a connection to another member"),
     SILENT_CLIENT(100, "a client that no worker reaches"),
     /**
-     * A client publishes a report if it is of an earlier release, or has quarantined a member. The
-     * report keeps new members out.
+     * A client publishes a report if it has another failure detector, or has quarantined a member.
+     * The report keeps new members out.
      */
     REPORTING_CLIENT(600, "a client that has lost its connection to another member"),
-    /** Workers of earlier releases leave all decisions to the leader, even if it is a client. */
+    /** Workers with Pekko's resolver leave all decisions to the leader, even if it is a client. */
     FOR_WORKERS(100, "reported as unreachable by workers");
 
     private final int delayPercent;
@@ -81,8 +82,8 @@ final class DowningPolicy {
   /**
    * Returns the decisions that are due.
    *
-   * @param leader whether this node is the leader, and all reachable workers are of an earlier
-   *     release and wait for its decision
+   * @param leader whether this node is the leader, and all reachable workers have another resolver
+   *     and wait for its decision
    * @param elapsed time since the previous call
    */
   List<Decision> update(

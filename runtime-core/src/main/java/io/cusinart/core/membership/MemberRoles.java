@@ -8,22 +8,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Encodes a node's name, port, kind and labels as member roles, and decodes them. Pure. */
+/**
+ * Encodes a node's name, port, kind, labels and protocol number as member roles, and decodes them.
+ * Pure.
+ */
 public final class MemberRoles {
 
   /** Role of every worker. Only members with this role vote when a partition is resolved. */
   public static final String WORKER = "cusinart-worker";
 
-  /** Role of members that run a {@link PartitionResolver}, which earlier releases do not. */
+  /** Role of members that run a {@link PartitionResolver} instead of another resolver. */
   static final String RESOLVER = "cusinart-resolver";
 
-  /** Role of members that answer health checks over the service layer, unlike earlier releases. */
+  /** Role of members that answer health checks over the service layer, which needs channels. */
   public static final String HEALTH_CALLS = "cusinart-health-calls";
 
   /** Role of workers that load the builds of clients, and accept their ordinary classes. */
   public static final String SHIPPING = "cusinart-shipping";
 
-  /** Role of workers that grant leases to thin clients, unlike earlier releases. */
+  /** Role of workers that grant leases to thin clients, which needs channels. */
   public static final String LEASES = "cusinart-leases";
 
   /** Role of workers whose channels for tasks outlast a connection, unlike earlier releases. */
@@ -50,6 +53,7 @@ public final class MemberRoles {
   private static final String NAME = "cusinart-name-";
   private static final String LABEL = "cusinart-label-";
   private static final String PORT = "cusinart-port-";
+  private static final String PROTOCOL = "cusinart-protocol-";
 
   private MemberRoles() {}
 
@@ -62,11 +66,29 @@ public final class MemberRoles {
     var roles = new ArrayList<String>();
     roles.add(NAME + settings.name());
     roles.add(PORT + port);
+    roles.add(ofProtocol(ProtocolPolicy.CURRENT));
     settings.labels().stream().sorted().map(LABEL::concat).forEach(roles::add);
     if (settings.worker()) {
       roles.add(WORKER);
     }
     return List.copyOf(roles);
+  }
+
+  /** Returns the role that announces a protocol number. */
+  public static String ofProtocol(int number) {
+    return PROTOCOL + number;
+  }
+
+  /**
+   * Returns the protocol number in the roles. Returns empty if they have no name either, like those
+   * of a foreign program, or of a thin client that announces no number.
+   */
+  static Optional<Integer> protocol(Set<String> roles) {
+    return number(roles, PROTOCOL)
+        .or(() ->
+            roles.stream().anyMatch(role -> role.startsWith(NAME))
+                ? Optional.of(Release14.protocolOf(roles))
+                : Optional.empty());
   }
 
   /**
@@ -102,12 +124,15 @@ public final class MemberRoles {
    * one.
    */
   static int port(Set<String> roles, int otherwise) {
+    return number(roles, PORT).orElse(otherwise);
+  }
+
+  private static Optional<Integer> number(Set<String> roles, String prefix) {
     return roles.stream()
-        .filter(role -> role.matches(PORT + "[0-9]{1,5}"))
+        .filter(role -> role.startsWith(prefix) && role.matches(prefix + "[0-9]{1,5}"))
         .sorted()
         .findFirst()
-        .map(role -> Integer.parseInt(role.substring(PORT.length())))
-        .orElse(otherwise);
+        .map(role -> Integer.parseInt(role.substring(prefix.length())));
   }
 
   static boolean worker(Set<String> roles) {

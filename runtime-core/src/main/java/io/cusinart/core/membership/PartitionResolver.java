@@ -165,7 +165,7 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
               graphOf(members),
               vertexOf(members.get(self)),
               withoutDebugged(observed, members),
-              leadsEarlierRelease(members),
+              leadsOtherResolvers(members),
               elapsed)
           .forEach(decision -> apply(decision, members));
     }
@@ -183,7 +183,7 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
     return new Evidence(observed.fullMesh(), observed.answering(), unreachable, observed.overdue());
   }
 
-  private boolean leadsEarlierRelease(List<Member> members) {
+  private boolean leadsOtherResolvers(List<Member> members) {
     Reachability reachability = cluster.readView().reachability();
     return cluster.selfAddress().equals(cluster.state().getLeader())
         && members.stream()

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /**
  * Tells the peer of a new connection for how long this node may be silent, for example at a
  * breakpoint, and whether it uses a relay. Passes the peer's notices to the connection. A notice is
- * the text of a {@code PING}, which older nodes ignore. Confined to the connection's event loop.
+ * the text of a {@code PING}. Confined to the connection's event loop.
  */
 final class ClientNotices extends ChannelInboundHandlerAdapter {
 

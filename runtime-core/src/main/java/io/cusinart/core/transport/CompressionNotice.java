@@ -8,8 +8,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * If this node cannot read zstd, tells the peer of each new connection. Records the same notice
- * from the peer. The notice is the text of a {@code PING}, which older nodes ignore. Confined to
- * the connection's event loop.
+ * from the peer. The notice is the text of a {@code PING}. Confined to the connection's event loop.
  */
 final class CompressionNotice extends ChannelInboundHandlerAdapter {
 

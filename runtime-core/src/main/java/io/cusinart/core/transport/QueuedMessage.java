@@ -29,8 +29,8 @@ sealed interface QueuedMessage<S> {
   record Content<S>(S message, long correlation, int weight) implements QueuedMessage<S> {}
 
   /**
-   * Tells the sender of a request that its reply could not be sent. Older nodes skip it, because
-   * its correlation is that of no request, and its only field is one that no message has.
+   * Tells the sender of a request that its reply could not be sent. Its correlation is that of no
+   * request, and its only field is one that no message has.
    */
   record ReplyFailure<S>(String why, long request) implements QueuedMessage<S> {
 

@@ -5,9 +5,7 @@ public final class StreamRejectedException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  /**
-   * The end of the reason with which the nodes of all releases refuse a protocol that they lack.
-   */
+  /** The end of the reason with which a node refuses a protocol that it lacks. Peers match it. */
   static final String MISSING_PROTOCOL = "] is not in use on this node";
 
   /** Returns the exception for a protocol that this node does not use. */

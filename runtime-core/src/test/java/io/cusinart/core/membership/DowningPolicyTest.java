@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs the policies of all members against a model of the network and of gossip, in which all
- * members monitor each other, as they do beside workers of an earlier release.
+ * members monitor each other, as they do beside workers with another failure detector.
  */
 @Tag("pure")
 final class DowningPolicyTest {

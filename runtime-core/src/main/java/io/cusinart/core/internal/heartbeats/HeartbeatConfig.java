@@ -12,7 +12,7 @@ import org.apache.pekko.remote.DeadlineFailureDetector;
 
 /** Configures an actor system so that the {@link HeartbeatMonitor} replaces Pekko's heartbeats. */
 public final class HeartbeatConfig {
-  /** Role of members that run a {@link HeartbeatMonitor}, which earlier releases do not. */
+  /** Role of members that run a {@link HeartbeatMonitor} instead of another failure detector. */
   static final String ROLE = "cusinart-swim";
 
   private static final String DETECTOR = "pekko.cluster.failure-detector.";

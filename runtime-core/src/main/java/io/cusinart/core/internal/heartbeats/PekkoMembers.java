@@ -24,8 +24,8 @@ import scala.jdk.javaapi.CollectionConverters;
 /**
  * The failure detector's access to Pekko's membership: it reads the members and their reports,
  * sends heartbeats, and publishes this node's reports. The heartbeats are Pekko's own messages, so
- * members of all releases answer them. They and the reachability table are not part of Pekko's
- * public API. Not thread-safe.
+ * members with any failure detector answer them. They and the reachability table are not part of
+ * Pekko's public API. Not thread-safe.
  */
 final class PekkoMembers {
   private final Cluster cluster;

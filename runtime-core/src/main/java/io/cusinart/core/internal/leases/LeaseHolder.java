@@ -16,6 +16,7 @@ import io.cusinart.core.internal.leases.LeaseMessage.View;
 import io.cusinart.core.internal.monitoring.NodeVersion;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.membership.ProtocolPolicy;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -160,7 +161,11 @@ final class LeaseHolder {
   }
 
   private Set<String> roles() {
-    return Set.of(candidate.profile().toRole(), NodeVersion.ownRole(), MemberRoles.HEALTH_CALLS);
+    return Set.of(
+        candidate.profile().toRole(),
+        NodeVersion.ownRole(),
+        MemberRoles.ofProtocol(ProtocolPolicy.CURRENT),
+        MemberRoles.HEALTH_CALLS);
   }
 
   private void connectTo(Grantor worker) {
@@ -306,7 +311,7 @@ final class LeaseHolder {
         worker.setSuspectedWorkers(suspected);
         leader = following.follows(stream) ? itsLeader : leader;
       }
-      case View next when following.accepts(stream, next) -> onView(next);
+      case View next when following.accepts(stream, next) -> onView(worker.entry(), next);
       case Facts facts when following.follows(stream) -> {
         following.onFacts(facts.toList());
         actions.onFacts(facts.toList());
@@ -317,20 +322,15 @@ final class LeaseHolder {
     }
   }
 
-  private void onView(View next) {
+  private void onView(ViewEntry sender, View next) {
     if (next.complete() && view.isOfAnotherCluster(next)) {
       lose("all workers have been replaced");
       return;
     }
-    Optional<ViewEntry> older =
-        next.nodes().stream()
-            .filter(each -> each.node().worker() && !each.grantsLeases())
-            .findAny();
-    if (firstViewNanos < 0 && older.isPresent()) {
-      failStart(
-          new LeaseRefusedException(
-              LeaseRefusedException.Kind.NEEDS_MEMBERSHIP,
-              "worker %s grants no leases".formatted(older.get().node().id())));
+    Optional<RuntimeException> obstacle =
+        firstViewNanos < 0 ? findObstacle(sender, next) : Optional.empty();
+    if (obstacle.isPresent()) {
+      failStart(obstacle.get());
       return;
     }
     firstViewNanos = firstViewNanos < 0 ? clock.now() : firstViewNanos;
@@ -338,17 +338,40 @@ final class LeaseHolder {
     view.apply(next);
     for (Grantor worker : view.workers()) {
       if (!worker.entry().grantsLeases()) {
-        warn(worker, "it grants no leases; upgrade it, or set cusinart.client.join = true");
+        warn(
+            worker,
+            "it grants no leases; turn on its cusinart.transport.enabled, or set cusinart.client.join = true");
       } else if (worker.isAwaited()) {
         connectTo(worker);
       }
     }
   }
 
+  /** Returns why this client cannot hold leases at the workers of its first view. */
+  private Optional<RuntimeException> findObstacle(ViewEntry sender, View first) {
+    // A view has no order of arrival, but its sender has been admitted.
+    List<ViewEntry> workers =
+        Stream.concat(Stream.of(sender), first.nodes().stream())
+            .filter(each -> each.node().worker())
+            .toList();
+    return ProtocolPolicy.findObjection(
+            new ProtocolPolicy.Peer(self(), ProtocolPolicy.CURRENT),
+            workers.stream().flatMap(each -> each.asPeer().stream()).toList())
+        .<RuntimeException>map(RuntimeFailure.Invalid::new)
+        .or(() ->
+            workers.stream()
+                .filter(each -> !each.grantsLeases())
+                .findAny()
+                .map(each ->
+                    new LeaseRefusedException(
+                        LeaseRefusedException.Kind.NEEDS_MEMBERSHIP,
+                        "worker %s grants no leases".formatted(each.node().id()))));
+  }
+
   /**
    * Records that a stream has ended, or could not be opened.
    *
-   * @param old whether the peer knows no lease streams
+   * @param old whether the peer accepts no lease streams
    */
   void onClosed(ClientStream stream, boolean old, String reason) {
     farewells.remove(stream);

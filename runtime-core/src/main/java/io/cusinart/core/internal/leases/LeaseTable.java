@@ -10,6 +10,7 @@ import io.cusinart.core.internal.leases.LeaseMessage.Refused;
 import io.cusinart.core.internal.leases.LeaseMessage.Request;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.membership.ProtocolPolicy;
 import io.cusinart.core.membership.Suspicion;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.settings.HostPort;
@@ -73,6 +74,10 @@ final class LeaseTable {
     if (self == 0 || (request.worker() != 0 && request.worker() != self)) {
       return refuse(Refused.Cause.NOT_READY, "it is not a member of the cluster at present");
     }
+    Optional<String> conflict = findProtocolConflict(request);
+    if (conflict.isPresent()) {
+      return refuse(Refused.Cause.INVALID, conflict.get());
+    }
     if (ended.contains(client)) {
       return refuse(Refused.Cause.ENDED, "the lease has ended");
     }
@@ -83,6 +88,13 @@ final class LeaseTable {
           : Optional.empty();
     }
     return checkNewClient(request);
+  }
+
+  /** A request without a number is served, because the clients of release 14 send none. */
+  private Optional<String> findProtocolConflict(Request request) {
+    var self = new ProtocolPolicy.Peer(views.self().orElseThrow().node(), ProtocolPolicy.CURRENT);
+    return ProtocolPolicy.Peer.of(request.client(), request.roles())
+        .flatMap(client -> ProtocolPolicy.findReasonToRefuse(self, client));
   }
 
   private Optional<Refused> checkNewClient(Request request) {

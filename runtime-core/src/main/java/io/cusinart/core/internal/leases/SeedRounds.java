@@ -86,7 +86,7 @@ final class SeedRounds {
   /**
    * Records that a stream could not be opened, or has ended without an answer.
    *
-   * @param old whether the seed knows no lease streams
+   * @param old whether the seed accepts no lease streams
    */
   void onFailed(ClientStream stream, boolean old, String reason) {
     add(stream, new Failure(stream.address(), Optional.empty(), old, reason));

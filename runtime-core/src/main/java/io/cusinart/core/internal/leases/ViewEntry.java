@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.core.membership.MemberRoles;
+import io.cusinart.core.membership.ProtocolPolicy;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -20,6 +22,10 @@ record ViewEntry(NodeInfo node, Set<String> roles, long leaseMillis, boolean sus
 
   long incarnation() {
     return node.incarnation();
+  }
+
+  Optional<ProtocolPolicy.Peer> asPeer() {
+    return ProtocolPolicy.Peer.of(node, roles);
   }
 
   boolean grantsLeases() {

@@ -2,16 +2,22 @@ package io.cusinart.core.internal.leases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.api.NodeId;
+import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.TestSeed;
 import io.cusinart.core.events.MembershipDiff;
 import io.cusinart.core.facts.Fact;
+import io.cusinart.core.internal.leases.LeaseMessage.Refused;
 import io.cusinart.core.internal.leases.LeaseMessage.View;
+import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.membership.Suspicion;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -43,6 +49,26 @@ class LeaseRulesTest {
   private static Set<Suspicion> suspicions(
       LeaseSimulation.Worker worker, LeaseSimulation.Client client) {
     return worker.nodes.suspicionsOf(client.info.incarnation());
+  }
+
+  private Optional<Refused> checkRequestWith(String... furtherRoles) {
+    var roles = new HashSet<>(List.of(furtherRoles));
+    roles.add(new MemberProfile(1_000, 0, 1_000).toRole());
+    var client = new NodeInfo(new NodeId("c"), 99, "c:1", Set.of(), false, NodeState.UP);
+    var request = new LeaseMessage.Request("", 0, 1, client, roles, false, false);
+    return first.grantor.table().check(request, Optional.empty());
+  }
+
+  @Test
+  void leaseIsRefusedOnlyForAProtocolNumberThatDiffersByMoreThanOne() {
+    assertThat(checkRequestWith()).isEmpty();
+    assertThat(checkRequestWith("cusinart-protocol-15")).isEmpty();
+    assertThat(checkRequestWith("cusinart-protocol-16")).isEmpty();
+    assertThat(checkRequestWith("cusinart-protocol-17"))
+        .contains(
+            new Refused(
+                Refused.Cause.INVALID,
+                "node c runs release 17, and cannot join node w0 at w0:1, which runs release 15; upgrade the cluster to release 16 first, or stop all its nodes and start them with release 17"));
   }
 
   @Test

@@ -195,7 +195,7 @@ class LeaseServiceTest {
   }
 
   @Test
-  void seedOrWorkerOfAnEarlierReleaseRequiresMembership() {
+  void seedOrWorkerWithoutLeasesRequiresMembership() {
     NodeInfo old = describe("old", startStreams(TRANSPORT), true);
     Worker a = addWorker("a");
     a.nodes().register(old, "");
@@ -207,6 +207,28 @@ class LeaseServiceTest {
     assertThat(connect("d", a).failure())
         .isInstanceOf(LeaseRefusedException.class)
         .hasMessage("worker old grants no leases");
+  }
+
+  @Test
+  void clientStartsOnlyIfAllWorkersAreOfItsReleaseOrOfANeighbor() {
+    Worker a = addWorker("a");
+    NodeInfo old = describe("old", startStreams(TRANSPORT), true);
+    a.nodes().register(old, "", Set.of(MemberRoles.LEASES, "cusinart-name-old"));
+    a.service().attach(a.info(), _ -> {}, () -> "");
+
+    assertThat(connect("c", a).failure())
+        .isInstanceOf(RuntimeFailure.Invalid.class)
+        .hasMessageContainingAll(
+            "cannot join node old at", "upgrade the cluster to release 14 first");
+
+    a.nodes()
+        .register(
+            old,
+            "",
+            Set.of(MemberRoles.LEASES, "cusinart-name-old", "cusinart-shared-computations"));
+    a.service().attach(a.info(), _ -> {}, () -> "");
+    Client client = connect("d", a).listed();
+    assertThat(a.nodes().hasRole(client.incarnation(), "cusinart-protocol-15")).isTrue();
   }
 
   @Test

@@ -33,7 +33,7 @@ final class SimulatedTasks {
     CURRENT,
     /** Most orders and results exceed the limit of kept bytes. */
     AT_THE_LIMIT,
-    /** One end is of a release without sessions. */
+    /** The channel has no session. */
     RELEASED
   }
 
