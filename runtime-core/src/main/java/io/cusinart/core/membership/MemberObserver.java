@@ -126,7 +126,10 @@ public final class MemberObserver extends AbstractMatchingBehavior<MemberObserve
    */
   private void onChanged(Member member) {
     NodeInfo node = describe(member);
-    nodes.register(node, actorsOf(member.address()), member.getRoles());
+    nodes.register(
+        ProtocolPolicy.asListed(node, member.getRoles()),
+        actorsOf(member.address()),
+        member.getRoles());
     members.put(node.incarnation(), member);
     updateSuspicions();
     for (Member other : cluster.state().getMembers()) {

@@ -31,7 +31,7 @@ public final class ProtocolPolicy {
     }
 
     private boolean conflictsWith(Peer other) {
-      return Math.abs(protocol - other.protocol) > 1;
+      return conflict(protocol, other.protocol);
     }
 
     private String release() {
@@ -40,6 +40,10 @@ public final class ProtocolPolicy {
   }
 
   private ProtocolPolicy() {}
+
+  private static boolean conflict(int one, int other) {
+    return Math.abs(one - other) > 1;
+  }
 
   /**
    * Returns why a starting node cannot stay, with the step to take.
@@ -79,6 +83,16 @@ public final class ProtocolPolicy {
             && member.node().state() != NodeState.DRAINING
         ? findReasonToRefuse(self, member)
         : Optional.empty();
+  }
+
+  /**
+   * Returns a member as this node lists it. One that conflicts stays joining, and so gets no tasks
+   * or messages, although the leader may have moved it up before it has left or was removed.
+   */
+  static NodeInfo asListed(NodeInfo node, Set<String> roles) {
+    boolean conflicts =
+        Peer.of(node, roles).filter(each -> conflict(each.protocol(), CURRENT)).isPresent();
+    return conflicts && node.state() == NodeState.UP ? node.withState(NodeState.JOINING) : node;
   }
 
   /** Returns why a worker does not serve a node, with the step to take. */

@@ -147,6 +147,22 @@ final class ProtocolGuardTest {
         .containsExactly("old: " + reason);
   }
 
+  /** A real node of that release would leave by itself. */
+  @Test
+  void memberThatIsTooNewIsNeverListedAsUpAndKeepsNobodyOut() {
+    Cusinart worker = start(DEFAULTS.withName("a"));
+    awaitUp(join(worker, "cusinart-name-later", "cusinart-protocol-17"));
+
+    start(DEFAULTS.withName("b").withSeeds(List.of(worker.self().address())).asClient());
+
+    await()
+        .atMost(SOON)
+        .untilAsserted(() ->
+            assertThat(worker.nodes().nodes())
+                .map(each -> each.id() + " " + each.state())
+                .containsExactly("a UP", "b UP", "later JOINING"));
+  }
+
   @Test
   void nodeLeavesAClusterThatIsTooOldAndRemovesNobody() {
     Cluster old = startMember("cusinart-name-old", MemberRoles.WORKER);
