@@ -228,7 +228,10 @@ class LeaseServiceTest {
             Set.of(MemberRoles.LEASES, "cusinart-name-old", "cusinart-shared-computations"));
     a.service().attach(a.info(), _ -> {}, () -> "");
     Client client = connect("d", a).listed();
-    assertThat(a.nodes().hasRole(client.incarnation(), "cusinart-protocol-15")).isTrue();
+    assertThat(a.nodes().snapshot())
+        .filteredOn(each -> each.info().incarnation() == client.incarnation())
+        .singleElement()
+        .matches(each -> each.roles().contains("cusinart-protocol-15"));
   }
 
   @Test
