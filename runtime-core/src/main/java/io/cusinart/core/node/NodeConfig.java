@@ -9,6 +9,7 @@ import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.internal.monitoring.NodeVersion;
 import io.cusinart.core.internal.monitoring.SupervisorRole;
 import io.cusinart.core.membership.MemberRoles;
+import io.cusinart.core.membership.Release14;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
@@ -107,18 +108,12 @@ final class NodeConfig {
   private static List<String> roles(NodeSettings settings, int port) {
     var roles = new ArrayList<>(MemberRoles.of(settings, port));
     roles.add(NodeVersion.ownRole());
-    roles.add(MemberRoles.STATE_2);
-    roles.add(MemberRoles.UTC_RESULTS);
-    roles.add(MemberRoles.ISOLATION);
-    roles.add(MemberRoles.JOB_INPUTS);
-    roles.add(MemberRoles.SHARED_COMPUTATIONS);
+    roles.addAll(Release14.featureRoles(settings));
     if (settings.kernel().transport().enabled()) {
       roles.add(MemberRoles.HEALTH_CALLS);
       roles.add(profile(settings).toRole());
       if (settings.worker()) {
         roles.add(MemberRoles.LEASES);
-        roles.add(MemberRoles.RESUMPTION);
-        roles.add(MemberRoles.INDEPENDENT_ELEMENTS);
         SupervisorRole.ofThisProcess().map(SupervisorRole::toRole).ifPresent(roles::add);
       }
     }

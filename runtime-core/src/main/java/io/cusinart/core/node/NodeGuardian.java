@@ -1,7 +1,10 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.ExecutionEngine;
+import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.events.EventDetails;
 import io.cusinart.core.execution.ChannelServer;
 import io.cusinart.core.execution.TaskExecutor;
 import io.cusinart.core.execution.WorkerPools;
@@ -18,6 +21,7 @@ import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.membership.ProtocolGuard;
 import io.cusinart.core.serialization.LocalMessage;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.transport.StreamManager;
@@ -38,8 +42,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.SelfUp;
-import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
  * The root of a node's actors. Starts the components in order of their dependencies and reports
@@ -60,7 +62,7 @@ final class NodeGuardian {
   /** Completed when the guardian, and then the submitter actor, has processed it. */
   private record Echo(CompletableFuture<Void> heard) implements Command, LocalMessage {}
 
-  private record BecameMember(SelfUp event) implements Command, LocalMessage {}
+  private record BecameMember() implements Command, LocalMessage {}
 
   private record FactsReceived(ClusterFacts.FactsRead what) implements Command, LocalMessage {}
 
@@ -160,12 +162,31 @@ final class NodeGuardian {
     var facts = new NodeFacts(context, describeSelf(self), handler, leases);
     cleanups.add(facts::close);
     onStarted.accept(components, cluster);
-    cluster
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(SelfUp.class, BecameMember::new), SelfUp.class));
+    var admission = new Admission(context.getSelf(), ready, diagnostics);
+    context.spawn(ProtocolGuard.create(admission), ProtocolGuard.NAME);
     return running(ready, facts, path, fallback);
+  }
+
+  /** Continues or fails the start, so that a node in the wrong cluster gets no tasks or leases. */
+  private record Admission(
+      ActorRef<Command> guardian,
+      CompletableFuture<Incarnation.Components> ready,
+      NodeDiagnostics diagnostics)
+      implements ProtocolGuard.Listener {
+    @Override
+    public void onAdmitted() {
+      guardian.tell(new BecameMember());
+    }
+
+    @Override
+    public void onObjection(String reason) {
+      ready.completeExceptionally(new RuntimeFailure.Invalid(reason));
+    }
+
+    @Override
+    public void onRefused(NodeId member, String reason) {
+      diagnostics.recordEvent(new EventDetails("refused", member.value(), reason));
+    }
   }
 
   private SubmissionPath startSubmissionPath(

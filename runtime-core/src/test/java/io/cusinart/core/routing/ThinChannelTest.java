@@ -25,7 +25,6 @@ import io.cusinart.core.internal.fallback.ChannelsOnly;
 import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.internal.mailbox.ThreadPoolDispatcher;
 import io.cusinart.core.internal.monitoring.MemberProfile;
-import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.Suspicion;
 import io.cusinart.core.scheduling.CostModel;
@@ -124,7 +123,7 @@ final class ThinChannelTest {
     clientNodes.register(
         node("worker", WORKER, "127.0.0.1:" + relay.address().getPort(), true),
         "",
-        Set.of(new MemberProfile(MAX_BYTES, 2, 1L << 30).toRole(), MemberRoles.RESUMPTION));
+        Set.of(new MemberProfile(MAX_BYTES, 2, 1L << 30).toRole()));
     await().atMost(PATIENCE).until(() -> !clientNodes.available().isEmpty());
   }
 
