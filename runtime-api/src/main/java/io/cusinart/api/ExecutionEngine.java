@@ -3,7 +3,6 @@ package io.cusinart.api;
 import io.cusinart.api.actors.ActorHandle;
 import io.cusinart.api.actors.ActorOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -135,10 +134,8 @@ public interface ExecutionEngine extends AutoCloseable {
    * @throws java.util.concurrent.CancellationException if a task was cancelled or the calling
    *     thread is interrupted
    */
-  default <I, O> List<O> mapAll(
-      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, Options options) {
-    return ResultCollector.collect(map(computation, inputs, options));
-  }
+  <I, O> List<O> mapAll(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, Options options);
 
   /**
    * Runs a computation for each input with {@link Options#DEFAULT} and returns the results in
@@ -152,18 +149,14 @@ public interface ExecutionEngine extends AutoCloseable {
   /**
    * Like {@link #map(DistributedComputation, Iterable, Options)}, with a name or a progress bar.
    */
-  default <I, O> Flow.Publisher<Outcome<O>> map(
-      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, JobOptions options) {
-    return map(computation, inputs, options.tasks());
-  }
+  <I, O> Flow.Publisher<Outcome<O>> map(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, JobOptions options);
 
   /**
    * Like {@link #mapAll(DistributedComputation, Iterable, Options)}, with a name or a progress bar.
    */
-  default <I, O> List<O> mapAll(
-      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, JobOptions options) {
-    return mapAll(computation, inputs, options.tasks());
-  }
+  <I, O> List<O> mapAll(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, JobOptions options);
 
   /**
    * Runs a computation for each input, as {@link #map} does, and returns the outcomes with their
@@ -174,10 +167,8 @@ public interface ExecutionEngine extends AutoCloseable {
    * falls behind. <b>Close the stream</b>, which cancels the remaining tasks. Only {@code close} is
    * thread-safe.
    */
-  default <I, O> Stream<InputOutcome<I, O>> stream(
-      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, JobOptions options) {
-    return SubmittedInputs.stream(inputs, input -> submit(computation, input, options.tasks()));
-  }
+  <I, O> Stream<InputOutcome<I, O>> stream(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, JobOptions options);
 
   /** Streams the outcomes of a job whose tasks have these options. */
   default <I, O> Stream<InputOutcome<I, O>> stream(
@@ -195,15 +186,12 @@ public interface ExecutionEngine extends AutoCloseable {
    * Encodes a value once and returns a handle that any task may capture. Each worker fetches the
    * value from this node when a task first asks for it. It is released when the handle is closed or
    * this node leaves the cluster, and one that a task has shared also when the task's program ends.
-   * The default implementation sends the value with every task.
    *
    * @throws RuntimeFailure.Invalid if the value is not serializable or too large
    * @throws RuntimeFailure.Unavailable if this node's open values would exceed a quarter of its
    *     heap
    */
-  default <T> Shared<T> share(T value) {
-    return new InlineShared<>(value);
-  }
+  <T> Shared<T> share(T value);
 
   /**
    * Submits a computation whose result stays on the workers, and returns a handle that other tasks
@@ -217,14 +205,11 @@ public interface ExecutionEngine extends AutoCloseable {
    * <p>The result is deleted when the handle is closed and no unfinished task needs it, or when
    * this node leaves the cluster. A handle that a task has created is closed when its attempt ends.
    *
-   * @throws RuntimeFailure.Invalid if the delivery is effectively once, a captured handle was
-   *     closed, or this engine does not support shared results, as in the default implementation
+   * @throws RuntimeFailure.Invalid if the delivery is effectively once, or a captured handle was
+   *     closed
    */
-  default <I, O> SharedResult<O> submitShared(
-      DistributedComputation<I, O> computation, I input, Options options) {
-    throw new RuntimeFailure.Invalid(
-        "this engine does not support submitShared; use the engine of a node or a client");
-  }
+  <I, O> SharedResult<O> submitShared(
+      DistributedComputation<I, O> computation, I input, Options options);
 
   /** Submits a computation whose result stays on the workers, with {@link Options#DEFAULT}. */
   default <I, O> SharedResult<O> submitShared(DistributedComputation<I, O> computation, I input) {
@@ -236,17 +221,8 @@ public interface ExecutionEngine extends AutoCloseable {
    * progress bar. Returns the handles in the order of the inputs, without waiting for the tasks. If
    * an input cannot be submitted, the handles of the earlier ones are closed.
    */
-  default <I, O> List<SharedResult<O>> mapShared(
-      DistributedComputation<I, O> computation, List<? extends I> inputs, JobOptions options) {
-    var results = new ArrayList<SharedResult<O>>();
-    try {
-      inputs.forEach(input -> results.add(submitShared(computation, input, options.tasks())));
-    } catch (RuntimeException failed) {
-      results.forEach(SharedResult::close);
-      throw failed;
-    }
-    return List.copyOf(results);
-  }
+  <I, O> List<SharedResult<O>> mapShared(
+      DistributedComputation<I, O> computation, List<? extends I> inputs, JobOptions options);
 
   /** Spawns an actor with {@link ActorOptions#DEFAULT}. Blocks. */
   default <T> ActorHandle<T> spawn(ActorHandle.Factory<T> factory) {
@@ -259,13 +235,8 @@ public interface ExecutionEngine extends AutoCloseable {
    * according to the table above.
    *
    * @throws RuntimeFailure.Unavailable if no worker has room for the actor
-   * @throws RuntimeFailure.Invalid if this engine does not support actors, as in the default
-   *     implementation
    */
-  default <T> ActorHandle<T> spawn(ActorHandle.Factory<T> factory, ActorOptions options) {
-    throw new RuntimeFailure.Invalid(
-        "this engine does not support spawn; use the engine of a node or a client");
-  }
+  <T> ActorHandle<T> spawn(ActorHandle.Factory<T> factory, ActorOptions options);
 
   /** Runs a computation on every worker that is up, with {@link Options#DEFAULT}. */
   default <I, O> Map<NodeId, CompletionStage<O>> broadcast(

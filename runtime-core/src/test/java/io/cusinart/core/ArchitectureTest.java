@@ -181,8 +181,7 @@ final class ArchitectureTest {
             PureCode.bePureExcept(
                 API + ".ExecutionEngine -> java.util.concurrent.ExecutorService",
                 API + ".Stages -> java.util.concurrent.CompletableFuture",
-                API + ".Stages -> java.lang.Thread",
-                API + ".ResultCollector -> java.util.concurrent.CompletableFuture"))
+                API + ".Stages -> java.lang.Thread"))
         .check(Code.MAIN);
   }
 

@@ -15,42 +15,28 @@ public interface NodeControl {
   Optional<PoolUsage> poolUsage();
 
   /** Returns how many tasks have started and are not cancelled. */
-  default int countRunningTasks() {
-    return 0;
-  }
+  int countRunningTasks();
 
   /** Returns how many running tasks take longer than {@code cusinart.execution.drain-timeout}. */
-  default int countLongTasks() {
-    return 0;
-  }
+  int countLongTasks();
 
-  /** Like {@link #countLongTasks}, for the blocking pool. By default, all of its tasks count. */
-  default int countLongBlockingTasks() {
-    return poolUsage().map(PoolUsage::blockingTasks).orElse(0);
-  }
+  /** Like {@link #countLongTasks}, for the blocking pool. */
+  int countLongBlockingTasks();
 
   /**
    * Returns the share of this node that its running and waiting blocking tasks need, by their
-   * number or their declared memory. It is above 1 if they do not fit, and 0 by default.
+   * number or their declared memory. It is above 1 if they do not fit.
    */
-  default double blockingShare() {
-    return 0;
-  }
+  double blockingShare();
 
   /** Returns the health issues of this node, or those that another one has last reported to it. */
-  default List<HealthIssue> healthIssuesOf(PeerId node) {
-    return List.of();
-  }
+  List<HealthIssue> healthIssuesOf(PeerId node);
 
   /** Returns the reason why a service cannot do without this node now. */
-  default Optional<String> findObjection() {
-    return Optional.empty();
-  }
+  Optional<String> findObjection();
 
   /** Describes the data that would leave the cluster with this node. */
-  default List<String> previewLoss() {
-    return List.of();
-  }
+  List<String> previewLoss();
 
   /** Appends an event to those that {@code cusinart events} shows. */
   void recordEvent(EventDetails event);
@@ -73,9 +59,7 @@ public interface NodeControl {
    * Starts or continues the handover that precedes this node's removal, and returns why the node
    * must not stop yet.
    */
-  default Optional<String> handOver() {
-    return Optional.empty();
-  }
+  Optional<String> handOver();
 
   /** Starts to close the node and returns. */
   void startClosing();
