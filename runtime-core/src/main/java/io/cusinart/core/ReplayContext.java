@@ -97,7 +97,7 @@ final class ReplayContext implements TaskContext, AutoCloseable {
       return type.cast(values.storeOf(0));
     }
     if (type == ComputationCopier.class) {
-      ComputationCopier unshared = (own, _) -> new ComputationCopier.Lease(own, () -> {});
+      ComputationCopier unshared = (own, _) -> own;
       return type.cast(unshared);
     }
     if (type == TaskMemory.class) {

@@ -9,19 +9,11 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface ComputationCopier {
 
-  /** An instance that serves no other input. The lease must be closed once. */
-  record Lease(Object instance, Runnable release) implements AutoCloseable {
-    @Override
-    public void close() {
-      release.run();
-    }
-  }
-
   /**
    * Returns an instance that no input has used. Must be called by the thread of the task.
    *
    * @param value the running computation, which may get itself the first time, or its input
    * @param onFullCopy gets the instance, unless that shares most of its content with other copies
    */
-  Lease lease(Object value, Consumer<Object> onFullCopy);
+  Object unusedCopyOf(Object value, Consumer<Object> onFullCopy);
 }

@@ -143,16 +143,16 @@ final class AttemptComputation implements ComputationCopier, ComputationCopies.B
   }
 
   @Override
-  public Lease lease(Object value, Consumer<Object> onFullCopy) {
-    Object own = unusedCopyOf(value);
+  public Object unusedCopyOf(Object value, Consumer<Object> onFullCopy) {
+    Object own = claimOrCopy(value);
     if (copies == null || !copies.sharesContent()) {
       onFullCopy.accept(own);
     }
-    return new Lease(own, () -> {});
+    return own;
   }
 
   @SuppressWarnings("ReferenceEquality") // An equal object is not the running computation.
-  private Object unusedCopyOf(Object value) {
+  private Object claimOrCopy(Object value) {
     if (value != bodyOf(current)) {
       UserObjectCodec codec = attempt.body().codec();
       return requireNonNull(codec.decode(codec.packForTask(value)));
