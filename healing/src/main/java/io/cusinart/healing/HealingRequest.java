@@ -6,7 +6,6 @@ import io.cusinart.core.services.RecordCodec;
 import io.cusinart.healing.internal.WorkerCondition;
 import io.cusinart.healing.plan.WorkerReport;
 import java.util.List;
-import java.util.Objects;
 
 /** A request in the protocol {@code healing}. The reply is a {@link WorkerReport} unless stated. */
 sealed interface HealingRequest {
@@ -30,23 +29,22 @@ sealed interface HealingRequest {
   /**
    * Changes nothing.
    *
-   * @param detailed asks for a {@link DetailedReport}; a worker of an earlier release ignores it
+   * @param detailed asks for a {@link DetailedReport}
    */
   record Report(boolean detailed) implements HealingRequest {}
 
   /**
    * A worker's report together with its condition.
    *
-   * @param blockingShare the share of the worker that its blocking tasks need; 0 from a worker of
-   *     an earlier release
+   * @param blockingShare the share of the worker that its blocking tasks need
    * @param joined the workers that have joined, if some are missing and the sender knows them
    */
   record DetailedReport(
       WorkerReport report, WorkerCondition condition, double blockingShare, List<String> joined) {
 
-    /** Replaces the list that a worker of an earlier release omits. */
+    /** Copies the list. */
     public DetailedReport {
-      joined = List.copyOf(Objects.requireNonNullElse(joined, List.of()));
+      joined = List.copyOf(joined);
     }
   }
 
@@ -77,8 +75,7 @@ sealed interface HealingRequest {
   /**
    * Asks the worker for its {@link LongTasks}.
    *
-   * @param retireMillis the time for which it shows the {@link RetirementNotice} if it runs tasks;
-   *     a worker of an earlier release ignores it
+   * @param retireMillis the time for which it shows the {@link RetirementNotice} if it runs tasks
    */
   record CountLongTasks(long retireMillis) implements HealingRequest {}
 

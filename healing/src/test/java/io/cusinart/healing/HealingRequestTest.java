@@ -9,7 +9,6 @@ import io.cusinart.core.services.MessageCodec;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
 import io.cusinart.core.services.ProtocolFailure;
-import io.cusinart.core.services.RecordCodec;
 import io.cusinart.healing.internal.WorkerCondition;
 import io.cusinart.healing.plan.WorkerReport;
 import io.netty.buffer.ByteBuf;
@@ -26,12 +25,6 @@ final class HealingRequestTest {
       new WorkerReport(1, new PoolUsage(2, 3, 4, 5, true, 6), 7, false, 8, "");
   private static final WorkerCondition CONDITION =
       new WorkerCondition(List.of(HealthIssue.needsRestart("a", "b")), 9, "c", List.of("d"), 1);
-  private static final MessageCodec<Record> EARLIER_REPLIES =
-      RecordCodec.of(
-          WorkerReport.class,
-          HealingStatus.class,
-          HealingRequest.LongTasks.class,
-          EarlierDetails.class);
 
   private static <M> void assertGoldenAndFuzz(MessageCodec<M> codec, M message, String golden)
       throws InterruptedException {
@@ -66,40 +59,6 @@ final class HealingRequestTest {
         HealingRequest.PROTOCOL.replies(),
         new HealingRequest.LongTasks(2),
         "08031209bf65636f756e7402ff");
-  }
-
-  /** The request for a report in earlier releases. */
-  record EarlierReport() {}
-
-  private static <M> ProtobufReader encode(MessageCodec<M> codec, M message) {
-    ByteBuf target = Unpooled.buffer();
-    codec.write(message, new ProtobufWriter(target));
-    return new ProtobufReader(ByteBufUtil.getBytes(target));
-  }
-
-  @Test
-  void requestForAReportIsUnderstoodAcrossReleases() {
-    MessageCodec<EarlierReport> earlier = RecordCodec.of(EarlierReport.class);
-    MessageCodec<HealingRequest> current = HealingRequest.PROTOCOL.requests();
-
-    assertThat(earlier.read(encode(current, new HealingRequest.Report(true))))
-        .isEqualTo(new EarlierReport());
-    assertThat(current.read(encode(earlier, new EarlierReport())))
-        .isEqualTo(new HealingRequest.Report(false));
-  }
-
-  /** The detailed report of earlier releases. */
-  record EarlierDetails(WorkerReport report, WorkerCondition condition) {}
-
-  @Test
-  void detailedReportIsUnderstoodAcrossReleases() {
-    MessageCodec<Record> current = HealingRequest.PROTOCOL.replies();
-    var before = new EarlierDetails(REPORT, CONDITION);
-    var now = new HealingRequest.DetailedReport(REPORT, CONDITION, 0.5, List.of("e"));
-
-    assertThat(EARLIER_REPLIES.read(encode(current, now))).isEqualTo(before);
-    assertThat(current.read(encode(EARLIER_REPLIES, before)))
-        .isEqualTo(new HealingRequest.DetailedReport(REPORT, CONDITION, 0, List.of()));
   }
 
   @Test

@@ -228,18 +228,4 @@ final class ReconcilerHealthTest {
     assertThat(platform.applied)
         .containsExactly("rejects node-3", "RestartNode node-3", "RemoveNode node-4");
   }
-
-  @Test
-  void aWorkerOfAnEarlierReleaseIsKeptAndNamedAndRestartedWhenItIsSick() {
-    var platform = new SimulatedPlatform(4, ACT);
-    platform.worker(4).replyAsEarlierRelease();
-    platform.advance(100);
-    assertThat(reasonOf(platform)).contains("4 of 4 nodes are up", "it runs an earlier release");
-
-    platform.worker(4).issues.add(NOT_READY);
-    assertThat(reasonOf(platform)).contains("node-4 is not ready");
-    platform.worker(4).stuck = true;
-    platform.advance(20);
-    assertThat(platform.applied).containsExactly("rejects node-4", "RestartNode node-4");
-  }
 }

@@ -278,18 +278,15 @@ final class ReconcilerTest {
 
   @Test
   void aNodeIsKeptUntilTheBlockingTasksHaveFittedOnTheOthersForTheStabilization() {
-    // A worker of an earlier release reports no share.
-    for (double share : List.of(0.5, 0.0)) {
-      var platform = new SimulatedPlatform(4, ACT);
-      runBlockingTasks(platform, 128, share);
-      platform.advance(200);
-      runBlockingTasks(platform, 100, 0.4);
-      platform.advance(50);
-      assertThat(platform.applied).isEmpty();
+    var platform = new SimulatedPlatform(4, ACT);
+    runBlockingTasks(platform, 128, 0.5);
+    platform.advance(200);
+    runBlockingTasks(platform, 100, 0.4);
+    platform.advance(50);
+    assertThat(platform.applied).isEmpty();
 
-      platform.advance(40);
-      assertThat(platform.applied).containsExactly("RemoveNode node-4");
-    }
+    platform.advance(40);
+    assertThat(platform.applied).containsExactly("RemoveNode node-4");
   }
 
   private static void runBlockingTasks(SimulatedPlatform platform, int tasks, double share) {

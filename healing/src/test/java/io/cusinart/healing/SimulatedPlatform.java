@@ -9,7 +9,6 @@ import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
-import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.settings.ClusterToml;
@@ -186,23 +185,6 @@ final class SimulatedPlatform implements NodeProvisioner {
 
     private SelfHealingCluster startHealing() {
       return new SelfHealingCluster(services(), this, SimulatedPlatform.this, () -> settings);
-    }
-
-    /** Makes this process reply as those of earlier releases do, without its condition. */
-    void replyAsEarlierRelease() {
-      healing.close();
-      var agent = new HealingAgent(this, this, new RetirementNotice(() -> 0));
-      var _ =
-          node.services()
-              .peers()
-              .register(
-                  HealingRequest.PROTOCOL,
-                  new PeerHandler<HealingRequest, Record>() {
-                    @Override
-                    public CompletionStage<Record> onRequest(PeerId from, HealingRequest request) {
-                      return CompletableFuture.completedStage(agent.handleRequest(from, request));
-                    }
-                  });
     }
 
     Reconciler startSecondReconciler() {

@@ -37,20 +37,17 @@ public record WorkerCondition(
     losses = List.copyOf(losses);
   }
 
-  /**
-   * Returns the condition of a worker of which only the issues are known, such as one of an earlier
-   * release.
-   */
+  /** Returns the condition of a worker of which only the issues are known. */
   public static WorkerCondition ofIssues(List<HealthIssue> issues) {
     return new WorkerCondition(
         issues,
         UNKNOWN.sickNanos,
         "",
-        List.of("it runs an earlier release, which does not report the data that it holds"),
+        List.of("the data that it holds is unknown"),
         UNKNOWN.longBlockingTasks);
   }
 
-  /** Adds the running tasks of a redirected worker, as a warning that earlier releases ignore. */
+  /** Adds the running tasks of a redirected worker, as a warning. */
   public WorkerCondition withAwaitedTasks(int tasks) {
     String text = "it takes no new tasks, and waits for %s to end".formatted(tasks);
     List<HealthIssue> all =
