@@ -62,7 +62,22 @@ static void print(ExecutionEngine engine) {
   IO.println(new HashSet<>(seen.values()).size() == 1 ? "all see " + seen.get("job") : seen);
 }
 
-void main(String[] args) throws InterruptedException {
+static void awaitFile(Path file) throws IOException, InterruptedException, TimeoutException {
+  long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(5);
+  try (WatchService changes = file.getFileSystem().newWatchService()) {
+    file.getParent().register(changes, StandardWatchEventKinds.ENTRY_CREATE);
+    while (Files.notExists(file)) {
+      WatchKey key = changes.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      if (key == null) {
+        throw new TimeoutException(file + " was not created");
+      }
+      key.pollEvents();
+      key.reset();
+    }
+  }
+}
+
+void main(String[] args) throws Exception {
   try (var cluster = Cusinart.connect()) {
     ExecutionEngine engine = cluster.engine();
     DistributedComputation<Integer, String> locating = (_, _) -> place();
@@ -70,9 +85,7 @@ void main(String[] args) throws InterruptedException {
     IO.println("child in " + engine.submit(DistributedComputation.isolated(locating), 0).join());
     print(engine);
     if (args.length > 0) {
-      while (Files.notExists(Path.of(args[0]))) {
-        Thread.sleep(10);
-      }
+      awaitFile(Path.of(args[0]));
       print(engine);
     }
   }
