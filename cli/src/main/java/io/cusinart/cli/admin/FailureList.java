@@ -11,7 +11,7 @@ record FailureList(List<WorkerFailures> workers) {
 
   static final FailureList UNKNOWN = new FailureList(List.of());
 
-  /** Asks a node. One of an earlier release, or one that is not a member, reports nothing. */
+  /** Asks a node. One that is not a member reports nothing. */
   static FailureList collect(OperatorClient client) {
     return new FailureList(
         WorkerQueries.listOrEmpty(client, WorkerFailures.SERVICE, WorkerFailures[].class));

@@ -68,7 +68,7 @@ public final class JobsCommand implements Callable<Integer> {
   }
 
   private static void printProgramsIfAny(OperatorClient client, PrintWriter out) {
-    // Clients, embedded nodes and older releases lack the service.
+    // Clients and embedded nodes lack the service.
     if (ServiceDirectory.lists(client.services(), DriverProtocol.SERVICE)) {
       List<ProgramStatus> programs = parsePrograms(list(client, DriverProtocol.SERVICE));
       if (!programs.isEmpty()) {

@@ -21,7 +21,7 @@ record MemoryList(List<MemoryReport> reports) {
               each -> each.hasReplicas() ? each.storedBytes() - each.limitBytes() : 0)
           .thenComparingLong(Usage::bufferBytes);
 
-  /** Asks a node. One of an earlier release, or one that is not a member, reports nothing. */
+  /** Asks a node. One that is not a member reports nothing. */
   static MemoryList collect(OperatorClient client) {
     return new MemoryList(
         WorkerQueries.listOrEmpty(client, MemoryReport.SERVICE, MemoryReport[].class));

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,6 @@ final class NodeTable {
 
   private final List<NodeLine> nodes;
   private final String leader;
-  private final String self;
   private final FailureList failures;
 
   NodeTable(Status status, FailureList failures) {
@@ -49,7 +49,6 @@ final class NodeTable {
                     .thenComparing(line -> line.node().id().value(), BY_NAME))
             .toList();
     this.leader = status.leader();
-    this.self = status.self();
   }
 
   /** Returns the header and a line for each node. Each column is as wide as its longest cell. */
@@ -92,17 +91,8 @@ final class NodeTable {
         load == null ? "-" : Integer.toString(load.running()),
         load == null ? "-" : Long.toString(load.completed()),
         load == null ? "-" : failures.failedOn(line.node().id()).map(String::valueOf).orElse("-"),
-        versionOf(line),
+        Objects.requireNonNullElse(line.version(), "unknown"),
         notes);
-  }
-
-  /** A node of an earlier release reports neither its own version nor those of the others. */
-  private String versionOf(NodeLine line) {
-    if (line.version() != null) {
-      return line.version();
-    }
-    boolean reported = nodes.stream().anyMatch(each -> each.version() != null);
-    return reported || line.node().id().value().equals(self) ? "earlier" : "unknown";
   }
 
   /**

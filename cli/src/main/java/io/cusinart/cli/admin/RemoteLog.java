@@ -69,7 +69,7 @@ final class RemoteLog implements AutoCloseable {
   private void requireService(OperatorClient worker) {
     if (!ServiceDirectory.lists(worker.services(), NodeLogService.SERVICE)) {
       throw unavailable(
-          "%s does not send its log, because it has an earlier release, is still starting, or is embedded in an application; read the log on its host"
+          "%s does not send its log, because it is still starting, or is embedded in an application; read the log on its host"
               .formatted(node));
     }
   }

@@ -10,7 +10,7 @@ record SharedResultList(List<BlockUsage> workers) {
 
   private static final double MIB = 1 << 20;
 
-  /** Asks a node. One of an earlier release, or one that is not a member, reports nothing. */
+  /** Asks a node. One that is not a member reports nothing. */
   static SharedResultList collect(OperatorClient client) {
     return new SharedResultList(
         WorkerQueries.listOrEmpty(client, BlockUsage.SERVICE, BlockUsage[].class));

@@ -57,9 +57,7 @@ final class WorkerQueries {
         return ask(client, service, verb, parameters, type);
       } catch (RuntimeFailure.Invalid refused) {
         throw new RuntimeFailure.Unavailable(
-            "it refuses the request, and may run an earlier release (%s)"
-                .formatted(refused.getMessage()),
-            Duration.ZERO);
+            "it refuses the request (%s)".formatted(refused.getMessage()), Duration.ZERO);
       }
     });
   }
@@ -84,7 +82,7 @@ final class WorkerQueries {
     return answers;
   }
 
-  /** Asks a node for a list. One of an earlier release, or one that is not a member, has none. */
+  /** Asks a node for a list. One that is not a member has none. */
   static <R> List<R> listOrEmpty(OperatorClient client, String service, Class<R[]> type) {
     try {
       return List.of(CommandJson.read(client.query(service, "list", "{}", LIST_TIMEOUT), type));

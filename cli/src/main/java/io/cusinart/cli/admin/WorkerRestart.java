@@ -3,7 +3,6 @@ package io.cusinart.cli.admin;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.options.ServiceDirectory;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.internal.restarts.RestartStatus;
@@ -46,12 +45,6 @@ final class WorkerRestart {
 
   /** Throws if the worker would refuse the request. Must be called first. */
   void check(boolean force) {
-    if (!ServiceDirectory.lists(
-        endpoint.askAt(address, OperatorClient::services), RestartStatus.SERVICE)) {
-      throw new RuntimeFailure.Invalid(
-          "%s runs an earlier release, which lacks this command; restart it through its supervisor"
-              .formatted(name));
-    }
     RestartStatus status = askStatus();
     status.requireRestartable(name, force);
     startedMillis = status.startedMillis();

@@ -192,7 +192,7 @@ final class DriverCommands implements CallerHandler {
   static Object replyForAbsentWorker(
       String verb, Request request, ProgramRegistry.Reported program) {
     String absence = "worker %s is not in the cluster".formatted(program.status().worker());
-    // The commands of earlier releases take any reply to a cancellation for the program's end.
+    // Commands take any reply to a cancellation for the program's end.
     if (!program.gone() || (verb.equals(DriverProtocol.CANCEL) && program.status().mayStillRun())) {
       throw DriverClient.unavailable(absence);
     }
@@ -253,8 +253,7 @@ final class DriverCommands implements CallerHandler {
 
   private static int restartsOf(Request request) {
     if (request.restarts() == 0) {
-      throw new RuntimeFailure.Invalid(
-          "the request has no restarts, probably because a worker of an earlier release has forwarded it; upgrade that worker, or name another one with --at");
+      throw new RuntimeFailure.Invalid("supervise needs the parameter restarts");
     }
     return request.restarts();
   }

@@ -32,7 +32,7 @@ final class DriverHost {
   /** The time between SIGTERM and SIGKILL for a program that is cancelled or moved. */
   static final Duration CANCEL_GRACE = Duration.ofSeconds(10);
 
-  /** The folder in which earlier releases have kept the leases of attempts. */
+  /** A folder that old data directories have, and that is deleted. */
   private static final String LEASES = "leases";
 
   /** Shorter than the time that a service has to close. */

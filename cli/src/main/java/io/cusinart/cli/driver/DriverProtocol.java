@@ -29,10 +29,7 @@ public final class DriverProtocol {
   /** Starts a program unless files are missing, and returns {@link Started}. Idempotent. */
   public static final String START = "start";
 
-  /**
-   * Starts a program with restarts, as {@link #START} does. It is a verb of its own because earlier
-   * releases would ignore a further parameter.
-   */
+  /** Starts a program with restarts, as {@link #START} does. */
   public static final String SUPERVISE = "supervise";
 
   /** Appends bytes to a file, and returns the number of its bytes that are stored. Idempotent. */
@@ -154,14 +151,10 @@ public final class DriverProtocol {
    *
    * @param workers the addresses of all workers
    * @param refusal the reason why this worker starts no program now; empty if it does
-   * @param programs the number of running programs of each worker that is up, by name; null from
-   *     the releases that have neither {@link #RESERVE} nor restarts
+   * @param programs the number of running programs of each worker that is up, by name
    */
   public record Offer(
-      String worker,
-      List<String> workers,
-      String refusal,
-      @Nullable Map<String, Integer> programs) {}
+      String worker, List<String> workers, String refusal, Map<String, Integer> programs) {}
 
   /**
    * The reply to {@link #RESERVE}.
@@ -205,8 +198,7 @@ public final class DriverProtocol {
   /**
    * The reply to {@link #OUTPUT}.
    *
-   * @param files the first of the program's files; only with the last page, and not from earlier
-   *     releases
+   * @param files the first of the program's files; only with the last page
    */
   public record Output(Page page, ProgramStatus status, ResultFile.@Nullable Listing files) {
 

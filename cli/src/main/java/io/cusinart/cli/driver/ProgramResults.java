@@ -77,13 +77,12 @@ record ProgramResults(WorkFiles work, ProgramStatus status, ResultManifest manif
   /**
    * Returns the part of a file that begins at an offset.
    *
-   * @param path as in a {@link ResultFile}; null if a worker that does not know it has dropped it
+   * @param path as in a {@link ResultFile}; null if the request lacks it
    * @throws RuntimeFailure.Invalid if there is no such regular file, or it is unreadable or damaged
    */
   ResultFile.Part read(@Nullable String path, long offset) {
     if (path == null) {
-      throw new RuntimeFailure.Invalid(
-          "the request names no file, probably because a worker of an earlier release has forwarded it; upgrade that worker, or name another one with --at");
+      throw new RuntimeFailure.Invalid("the request names no file");
     }
     try {
       Path file = find(path);

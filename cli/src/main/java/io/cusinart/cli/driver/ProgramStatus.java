@@ -54,7 +54,7 @@ public record ProgramStatus(
   /** Only workers see this state, which hides the older reports of absent holders. */
   private static final String DELETED = "deleted";
 
-  /** The beginning of the detail of a program whose worker is absent, in all releases. */
+  /** The beginning of the detail of a program whose worker is absent, which commands match. */
   private static final String ABSENT = "its worker has died, or is cut off from the cluster";
 
   /** Rejects missing components. */

@@ -87,7 +87,7 @@ record ResultManifest(Map<String, Entry> files) {
     return checksum.getValue();
   }
 
-  /** Reads the manifest in a program's directory, which earlier releases lack. Blocks. */
+  /** Reads the manifest in a program's directory, which may have none. Blocks. */
   static ResultManifest read(Path directory) {
     try {
       return FORMAT.read(directory.resolve(FILE), ResultManifest.class);
@@ -111,7 +111,7 @@ record ResultManifest(Map<String, Entry> files) {
 
   /**
    * Returns the files to list. Those that are missing or cut short are listed as they were, and
-   * last, because the command of earlier releases stops at its first failure.
+   * last.
    */
   List<ResultFile> complete(List<ResultFile> found) {
     List<ResultFile> whole = found.stream().filter(each -> !isCutShort(each)).toList();

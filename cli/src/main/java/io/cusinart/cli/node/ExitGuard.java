@@ -16,8 +16,7 @@ import java.util.function.IntSupplier;
  *
  * <p>After {@code System.exit}, the shutdown hook replaces the status. {@code Runtime.halt} runs no
  * hook, so the guard also creates the file that a supervisor names in {@link #RUN_FILE}, and
- * deletes it only if the status is the node's own. An earlier release creates no such file, so that
- * its status is trusted.
+ * deletes it only if the status is the node's own.
  */
 final class ExitGuard {
 

@@ -66,7 +66,7 @@ public final class CancelCommand implements Callable<Integer> {
           "%s; %s may not be deleted, so repeat the command".formatted(lost.getMessage(), program));
     } catch (RuntimeFailure.Invalid refused) {
       throw new RuntimeFailure.Indeterminate(
-          "%s has ended but is not deleted (%s); its worker must be in the cluster, and may need an upgrade"
+          "%s has ended but is not deleted (%s); its worker must be in the cluster"
               .formatted(program, refused.getMessage()));
     }
   }

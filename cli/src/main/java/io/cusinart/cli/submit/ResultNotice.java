@@ -14,7 +14,7 @@ final class ResultNotice {
   /**
    * Returns the lines for the end of a program; none if it has written no file.
    *
-   * @param listing null if the worker is absent or has an earlier release
+   * @param listing null if the worker is absent
    */
   static List<String> linesOf(ProgramName name, ResultFile.@Nullable Listing listing) {
     if (listing == null || listing.total() == 0) {

@@ -65,18 +65,13 @@ final class NodeTableTest {
   }
 
   @Test
-  void nodeWithoutAVersionIsEarlierUnlessTheAskedNodeReportsNone() {
-    var upgraded = new NodeLine(worker(1).node(), null, List.of(), "1.2.3+0a1b2c3d");
+  void versionIsUnknownUnlessTheNodeHasAnnouncedOne() {
+    var announced = new NodeLine(worker(1).node(), null, List.of(), "1.2.3+0a1b2c3d");
+    var status = new Status("c", "node-1", "", List.of(announced, worker(2)));
 
-    assertThat(versionsSeenFrom("node-1", upgraded, worker(2)))
-        .containsExactly("VERSION", "1.2.3+0a1b2c3d", "earlier");
-    assertThat(versionsSeenFrom("node-2", worker(1), worker(2)))
-        .containsExactly("VERSION", "unknown", "earlier");
-  }
-
-  private static Stream<String> versionsSeenFrom(String self, NodeLine... lines) {
-    return new NodeTable(new Status("c", self, "", List.of(lines)), FailureList.UNKNOWN)
-        .rows().stream().map(row -> row.substring(row.lastIndexOf(' ') + 1));
+    assertThat(new NodeTable(status, FailureList.UNKNOWN).rows())
+        .map(row -> row.substring(row.lastIndexOf(' ') + 1))
+        .containsExactly("VERSION", "1.2.3+0a1b2c3d", "unknown");
   }
 
   @Test

@@ -32,7 +32,7 @@ final class DriverProtocolTest {
   }
 
   @Test
-  void aStatusWithoutRestartsHasTheJsonOfEarlierReleases() {
+  void aStatusWithoutRestartsKeepsItsJson() {
     String json =
         """
         {"name":"App-1@ada","owner":"me","state":"running","exitStatus":-1,"startedMillis":5,"elapsedMillis":0,"detail":""}\
@@ -44,7 +44,7 @@ final class DriverProtocolTest {
   }
 
   @Test
-  void aProgramThatMayStillRunHasTheDetailThatEarlierReleasesRecognize() {
+  void aProgramThatMayStillRunHasTheDetailThatCommandsRecognize() {
     ProgramStatus running = ProgramStatus.started(ProgramName.parse("A@a"), "me", 0);
     assertThat(running.unconfirmed(0).detail())
         .startsWith("its worker has died, or is cut off from the cluster");

@@ -142,7 +142,7 @@ final class ProgramResultsTest {
   }
 
   @Test
-  void aRequestThatAnEarlierReleaseHasForwardedIsExplained() {
-    assertThatThrownBy(() -> results.read(null, 0)).hasMessageContaining("earlier release");
+  void aRequestWithoutAPathIsRefused() {
+    assertThatThrownBy(() -> results.read(null, 0)).hasMessage("the request names no file");
   }
 }

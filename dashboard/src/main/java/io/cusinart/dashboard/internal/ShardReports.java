@@ -23,7 +23,7 @@ final class ShardReports {
 
   private final List<Report> reports = new ArrayList<>();
 
-  /** The stores of each space. Nodes of earlier releases do not name theirs. */
+  /** The stores of each space. A node that has none yet names none. */
   private final Map<String, Set<String>> stores = new HashMap<>();
 
   void add(String node, JsonNode shard) {

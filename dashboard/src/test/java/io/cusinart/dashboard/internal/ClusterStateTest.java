@@ -155,7 +155,7 @@ final class ClusterStateTest {
   }
 
   @Test
-  void aWorkerOfAnEarlierVersionHasANoteInsteadOfAnOutage() {
+  void aWorkerThatRefusesTheQueryHasANoteInsteadOfAnOutage() {
     state.timelineFailed("a", new AdminClient.QueryException("no such service", true));
 
     assertThat(lane().note()).isEqualTo("no such service");

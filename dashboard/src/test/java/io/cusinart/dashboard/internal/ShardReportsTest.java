@@ -32,7 +32,7 @@ final class ShardReportsTest {
   }
 
   @Test
-  void aShardHasOneRowWhileNodesOfAnEarlierReleaseNameNoStore() {
+  void aShardHasOneRowWhileANodeNamesNoStore() {
     var table = new ShardReports();
     table.add("new", report(0, 2, "old", "follower").put("store", "first"));
     table.add("old", report(0, 2, "old", "leader"));
