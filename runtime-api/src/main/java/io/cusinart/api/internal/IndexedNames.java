@@ -10,7 +10,7 @@ import java.util.Map;
  */
 public sealed class IndexedNames extends ConstantList<String> {
 
-  /** Names that are encoded once in each value or block. Earlier releases cannot decode them. */
+  /** Names that are encoded once in each value or block. */
   public static final class EncodedOnce extends IndexedNames {
 
     private static final long serialVersionUID = 1L;

@@ -16,7 +16,7 @@ public interface InputNames<S, T> {
 
   /**
    * Gives a reader its names. The reader does not implement them itself, because another interface
-   * would change its fingerprint, and nodes of earlier releases would refuse it.
+   * would change its fingerprint, which nodes compare.
    */
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.TYPE)

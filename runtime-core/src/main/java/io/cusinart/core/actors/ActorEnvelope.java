@@ -15,9 +15,6 @@ import java.util.List;
 record ActorEnvelope(long session, long sequence, boolean heard, List<Letter> letters, long credit)
     implements PlainMessage {
 
-  /** The credit in the envelopes of versions without flow control. It sets no limit. */
-  static final long NO_CREDIT = 0;
-
   /**
    * A message or a reply.
    *

@@ -141,11 +141,8 @@ final class ActorLink {
     silentTicks = 0;
     if (envelope.sequence() != received) {
       endSession("messages from it were lost");
-    } else if (envelope.credit() != ActorEnvelope.NO_CREDIT || listener.hasRoom()) {
+    } else {
       accept(envelope);
-    } else if (!envelope.letters().isEmpty()) {
-      // Nothing else stops a peer without flow control.
-      endSession("the mailbox on this node is full");
     }
   }
 

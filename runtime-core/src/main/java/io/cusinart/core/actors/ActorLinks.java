@@ -191,7 +191,7 @@ final class ActorLinks implements PeerHandler<ActorEnvelope, ActorEnvelope> {
 
   /** Makes a call, which every peer refuses. */
   private synchronized CompletionStage<ActorEnvelope> probe(PeerId peer, Duration timeout) {
-    var empty = new ActorEnvelope(0, 0, false, List.of(), ActorEnvelope.NO_CREDIT);
+    var empty = new ActorEnvelope(0, 0, false, List.of(), 0);
     return Objects.requireNonNull(client).call(peer, empty, timeout);
   }
 

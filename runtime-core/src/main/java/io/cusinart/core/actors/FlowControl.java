@@ -18,7 +18,7 @@ final class FlowControl {
   /** Part of the protocol, because both sides must count alike. */
   private static final int LETTER_OVERHEAD_BYTES = 128;
 
-  /** Positions begin at 1, so that no credit is mistaken for {@link ActorEnvelope#NO_CREDIT}. */
+  /** Part of the protocol too. */
   private static final long FIRST_POSITION = 1;
 
   private final Queue<Letter> held = new ArrayDeque<>();
@@ -46,7 +46,7 @@ final class FlowControl {
   }
 
   void onCredit(long credit) {
-    sendLimit = credit == ActorEnvelope.NO_CREDIT ? Long.MAX_VALUE : credit;
+    sendLimit = credit;
   }
 
   /** Removes the oldest held letter if it may be sent now. */

@@ -189,7 +189,6 @@ public final class ConsoleCommandHandler {
       return ConfigurationView.asks(change.question().get());
     }
     String by = "%s at %s".formatted(who, node);
-    // Earlier releases read a value as it is shown, but not in every form that can be typed.
     List<String> shown = Configurators.wordsOf(change.value());
     return changeAll(
         new OperatorRequest.SetSetting(put.name().toString(), shown, by),

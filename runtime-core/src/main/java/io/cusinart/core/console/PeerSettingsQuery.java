@@ -45,7 +45,7 @@ public final class PeerSettingsQuery implements PeerSettingsClient {
     return replies.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
   }
 
-  /** Omits a client that lacks a module of the workers. All releases say that in these words. */
+  /** Omits a client that lacks a module of the workers. It says that only as text. */
   private static Optional<Reply> unlessIrrelevant(NodeInfo node, Reply reply) {
     boolean lacksModule =
         !reply.done()
@@ -71,20 +71,14 @@ public final class PeerSettingsQuery implements PeerSettingsClient {
     };
   }
 
-  /** A console that does not know a command takes it for one that reads, and rejects its verb. */
   private static Reply replyOfConsole(String node, OperatorReply.ServiceReply reply) {
     return switch (reply.result()) {
       case DONE -> {
         var view = CommandJson.read(reply.text(), ConfigurationView.class);
         yield new Reply(node, view.kind() == ConfigurationView.Kind.DONE, view.lines());
       }
-      case INVALID ->
-          new Reply(
-              node,
-              false,
-              List.of(
-                  "runs a release without this command, and keeps its value until its upgrade"));
-      case UNAVAILABLE, INDETERMINATE, CORRUPT -> new Reply(node, false, List.of(reply.text()));
+      case INVALID, UNAVAILABLE, INDETERMINATE, CORRUPT ->
+          new Reply(node, false, List.of(reply.text()));
     };
   }
 

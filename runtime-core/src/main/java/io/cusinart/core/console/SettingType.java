@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * Formats and parses the values of one type of setting. Immutable and pure.
  *
  * @param allowed the allowed values, as a phrase that completes "must be …"
- * @param show formats a value so that {@code read} accepts it, also that of earlier releases
+ * @param show formats a value so that {@code read} accepts it
  * @param read parses a value as {@code cluster.toml} does; throws IllegalArgumentException if the
  *     text is not a value of this type, with a message that is not shown to users
  * @param range tells the allowed values from the others
@@ -101,7 +101,6 @@ record SettingType<V>(
     return type.parse(GROUPED.matcher(text).matches() ? text.replace("_", "") : text);
   }
 
-  /** Formats a number in the only notation that earlier releases read. */
   private static String withoutExponent(double value) {
     // Adding zero removes the sign of -0.0.
     String text = String.valueOf(value + 0.0);

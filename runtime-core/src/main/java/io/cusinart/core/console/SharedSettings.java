@@ -33,8 +33,7 @@ import org.slf4j.LoggerFactory;
  * which would undo later changes made only on this node.
  *
  * <p>A reset is a change of the setting {@code CusinartReset::MODULE.KEY}, which supersedes earlier
- * values of {@code MODULE::KEY}. Releases without resets wait for that module to register, and so
- * ignore it. The superseded value stays recorded, so that they do not apply it after a downgrade.
+ * values of {@code MODULE::KEY}. The superseded value stays recorded.
  */
 public final class SharedSettings {
 

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  */
 final class CopyWarnings {
 
-  /** What the previous task of one class has captured. */
+  /** The generators and atomics that the latest task of one computation class has captured. */
   private static final class Previous {
     private List<CapturedState> captured = List.of();
     private boolean warned;

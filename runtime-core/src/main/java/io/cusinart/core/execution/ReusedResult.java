@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A result that a body has read from the result store instead of computing it. The executor sends
- * the value alone and marks it in its reply, so submitters of earlier versions can read it.
+ * the value alone and marks it in its reply.
  */
 public record ReusedResult(@Nullable Object value) {
 

@@ -214,10 +214,7 @@ public final class HealthMonitor implements Mailbox.Receiver<HealthMonitor.Comma
     }
   }
 
-  /**
-   * Stores the node's report about itself. This node's own report is skipped, and older versions
-   * send none.
-   */
+  /** Stores the node's report about itself, unless it is this node. */
   private void storeHealthReport(LoadReport report, OptionalLong askedMillis) {
     HealthReport own = report.self();
     if (own != null && !isSelf(report.incarnation())) {

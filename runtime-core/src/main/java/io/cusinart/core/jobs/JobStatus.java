@@ -34,13 +34,7 @@ public record JobStatus(
    * @param total all inputs; -1 unless they are a collection
    * @param reused those of the done inputs whose result was read from the result store
    */
-  public record Inputs(long done, long failed, long total, long reused) {
-
-    /** Creates the numbers of a job that has reused no result. */
-    public Inputs(long done, long failed, long total) {
-      this(done, failed, total, 0);
-    }
-  }
+  public record Inputs(long done, long failed, long total, long reused) {}
 
   boolean runs() {
     return state.equals(RUNNING);

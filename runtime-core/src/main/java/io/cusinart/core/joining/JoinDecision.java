@@ -82,7 +82,7 @@ sealed interface JoinDecision {
 
     /**
      * Returns the intent of a node that is about to form a cluster. The node names itself as the
-     * one that it waits for, which older versions understand too.
+     * one that it waits for.
      */
     static JoinIntent claim(Introduction self) {
       return new JoinIntent(self.actors(), true, false, true);

@@ -187,11 +187,7 @@ public final class RunningNode implements AutoCloseable {
     rejoinState.services().provideBuiltIn(TaskMemory.class, taskMemory);
     node.engine.readLoadsWith(() -> node.current.components().views().view());
     node.engine.startServices(
-        node.services,
-        shared,
-        rejoinState.services(),
-        rejoinState.settings().worker(),
-        node.services::hasRole);
+        node.services, shared, rejoinState.services(), rejoinState.settings().worker());
     rejoinState.programs().start(rejoinState, node.services, shared, () -> node.current);
     node.shutdown.addExitHook();
     rejoinState.onDrain(node::drain);

@@ -44,11 +44,6 @@ public final class DrainRequestHandler implements OperatorService.RequestHandler
   private final NodeHandover handover;
   private final OperatorService.RequestHandler next;
 
-  /** Creates a handler for a node without services. */
-  public DrainRequestHandler(DrainContext context, OperatorService.RequestHandler next) {
-    this(context, new NodeHandover(new ServiceCommands()), next);
-  }
-
   /** Creates a handler that passes all other requests to {@code next}. */
   public DrainRequestHandler(
       DrainContext context, NodeHandover handover, OperatorService.RequestHandler next) {

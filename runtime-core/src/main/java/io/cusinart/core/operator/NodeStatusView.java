@@ -8,7 +8,6 @@ import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.submission.ClusterViewBuilder;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +19,11 @@ public final class NodeStatusView {
   private final HealthReports health;
   private final Supplier<CompletionStage<Void>> refresh;
 
-  /** Creates a view of the loads that placement uses and of the health that nodes report. */
-  public NodeStatusView(ClusterViewBuilder views, HealthReports health) {
-    this(views, health, () -> CompletableFuture.completedStage(null));
-  }
-
-  /** Creates a view that calls {@code refresh} to fetch the reports that are not current. */
+  /**
+   * Creates a view of the loads that placement uses and of the health that nodes report.
+   *
+   * @param refresh fetches the reports that are not current
+   */
   public NodeStatusView(
       ClusterViewBuilder views, HealthReports health, Supplier<CompletionStage<Void>> refresh) {
     this.views = views;

@@ -102,10 +102,9 @@ public sealed interface OperatorReply {
    * The status of one node.
    *
    * @param load null for a client, and for a node that has not reported its load yet
-   * @param reasons the health issues that the node last reported; empty for a node of a version
-   *     that reports none
-   * @param version the version of Cusinart that the node runs; null, and omitted, if that node or
-   *     the replying one runs an earlier release that reports none
+   * @param reasons the health issues that the node last reported
+   * @param version the version of Cusinart that the node runs; null, and omitted, if it has
+   *     announced none
    */
   record NodeLine(
       NodeInfo node,

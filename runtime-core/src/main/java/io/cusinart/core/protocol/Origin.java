@@ -38,7 +38,7 @@ public record Origin(
   /** The origin of a task that a worker's own program has submitted. It is not sent. */
   public static final Origin NONE = new Origin(0, 0, false, null);
 
-  /** Replaces the components that an older node does not send by empty ones. */
+  /** Replaces the components that a message omits by empty ones. */
   public Origin {
     headers = Map.copyOf(requireNonNullElse(headers, Map.of()));
     exceptions = List.copyOf(requireNonNullElse(exceptions, List.of()));

@@ -32,8 +32,7 @@ public sealed interface Reply extends WireMessage {
    * @param ranNanos time in the body, including decoding and encoding
    * @param cpuNanos processor time within {@code ranNanos}; 0 if it was not measured
    * @param waitedNanos time within {@code ranNanos} in which the body waited for its own tasks
-   *     while others ran in its place; omitted from the message if 0, for compatibility with older
-   *     nodes
+   *     while others ran in its place; omitted from the message if 0
    */
   record Timing(
       long queuedNanos,
@@ -216,7 +215,7 @@ public sealed interface Reply extends WireMessage {
    * @param retryAfterNanos above 0 if the failure is transient: the delay before another attempt
    * @param exceptions the exceptions in the chain of causes whose classes the submitter has listed
    * @param missingService whether the cause is a service that this worker lacks; such a failure is
-   *     also transient, so that older submitters try another worker too
+   *     also transient
    */
   record Threw(
       AttemptKey key,
@@ -261,8 +260,7 @@ public sealed interface Reply extends WireMessage {
 
   /**
    * A reply together with the attempt's writes to replicated state. On a channel, the writes are a
-   * field of that reply. Between actors, they precede it as a {@link #report}. Earlier releases
-   * ignore both.
+   * field of that reply. Between actors, they precede it as a {@link #report}.
    */
   record WithWrites(Reply reply, StateToken writes) implements Reply {
     /** The key of a report, which belongs to no task. */

@@ -28,13 +28,7 @@ public final class RecordFormat<T> {
    *     state
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  public record Encoding(byte[] bytes, boolean extended, Map<String, Set<String>> types) {
-
-    /** Creates an encoding without types. */
-    public Encoding(byte[] bytes, boolean extended) {
-      this(bytes, extended, Map.of());
-    }
-  }
+  public record Encoding(byte[] bytes, boolean extended, Map<String, Set<String>> types) {}
 
   private final Class<T> type;
   private final Class<?> defaultClass;

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 /**
  * Decides the result of an attempt that a worker has reported as unusable.
  *
- * <p>A worker of an earlier release cannot link a program's class whose methods mention a type that
- * was added to the API later. It has not started the task, and an upgraded worker can run it.
- * Released workers report this case only as text, so the text is matched. Stateless.
+ * <p>A worker of the previous release cannot link a program's class whose methods mention a type
+ * that was added to the API later. It has not started the task, and an upgraded worker can run it.
+ * Workers report this case only as text, so the text is matched. Stateless.
  */
 final class UnusableReplies {
   private static final Pattern MISSING_RUNTIME_CLASS =

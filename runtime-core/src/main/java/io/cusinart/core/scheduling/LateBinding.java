@@ -4,7 +4,6 @@ import io.cusinart.api.NodeId;
 import io.cusinart.core.internal.placement.AvoidedNode;
 import io.cusinart.core.internal.placement.ComputationHealth;
 import io.cusinart.core.internal.placement.FailureStreaks;
-import io.cusinart.core.internal.placement.JobWindow;
 import io.cusinart.core.internal.placement.Standing;
 import io.cusinart.core.scheduling.WorkerWindows.Lane;
 import java.util.List;
@@ -158,11 +157,6 @@ public final class LateBinding {
     this.outstanding = outstanding;
     this.costs = costs;
     this.failures = failures;
-  }
-
-  /** Returns how many tasks or batches a map has in flight in cpu pools, held ones included. */
-  public static int lookAhead(int processors) {
-    return JobWindow.of(processors, processors).batches();
   }
 
   /**

@@ -14,7 +14,7 @@ import io.cusinart.core.services.ProtobufWriter;
  *     it; otherwise a request reads from it
  * @param position in a request the first byte to read, in a reply the size of the whole value
  * @param bytes the bytes that were read
- * @param length in a request the most bytes to read; 0 from an earlier release
+ * @param length in a request the most bytes to read
  * @param relayable in a request whether the owner may name a relay instead of sending bytes. The
  *     reader then also serves as one
  * @param relay the incarnation of a worker, or 0: in a reply the one to read from, and in a request
@@ -55,7 +55,7 @@ record SharedMessage(
   /** Returns the reply with the requested bytes, given the beginning and the size of the value. */
   SharedMessage chunkOf(Payload available, int size) {
     int start = Math.min(position, available.size());
-    int most = length > 0 ? Math.min(length, MAX_CHUNK_BYTES) : MAX_CHUNK_BYTES;
+    int most = Math.clamp(length, 0, MAX_CHUNK_BYTES);
     int count = Math.min(most, available.size() - start);
     return new SharedMessage(
         id, false, size, new Payload(available.array(), available.offset() + start, count));

@@ -19,16 +19,9 @@ public final class ServiceStorages implements AutoCloseable {
   private final Map<String, NodeStorage> storages = new HashMap<>();
 
   /**
-   * Creates an object without files.
+   * Creates an object without files, whose logs report their size and the times of their writes.
    *
    * @param data the data directory of the node, if it has one; closed after this object
-   */
-  public ServiceStorages(Optional<DataDirectory> data) {
-    this(data, Metrics.NONE);
-  }
-
-  /**
-   * Creates an object without files, whose logs report their size and the times of their writes.
    */
   public ServiceStorages(Optional<DataDirectory> data, Metrics metrics) {
     this.data = data;

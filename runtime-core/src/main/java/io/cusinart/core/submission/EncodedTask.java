@@ -151,9 +151,4 @@ public record EncodedTask(
         elements,
         origin);
   }
-
-  /** Returns a copy with another encoding of the computation. */
-  public EncodedTask withComputation(Payload encoded) {
-    return new EncodedTask(name, encoded, input, cost, options, elements, origin);
-  }
 }

@@ -3,7 +3,6 @@ package io.cusinart.core.actors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.actors.ActorEnvelope.Letter;
-import io.cusinart.core.internal.records.PlainMessage;
 import io.cusinart.core.records.RecordFormat;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,10 +18,6 @@ final class ActorEnvelopeTest {
   private static final String GOLDEN_WITH_CREDIT =
       "bf6773657373696f6e026873657175656e636503656865617264f5666372656469741a00100001ff";
 
-  /** The envelope as versions without flow control declare it. */
-  record EnvelopeWithoutCredit(long session, long sequence, boolean heard, List<Letter> letters)
-      implements PlainMessage {}
-
   private final RecordFormat<ActorEnvelope> format = new RecordFormat<>(ActorEnvelope.class);
 
   @Test
@@ -37,13 +32,11 @@ final class ActorEnvelopeTest {
   }
 
   @Test
-  void creditKeepsItsEncodingAndEarlierVersionsIgnoreIt() {
+  void creditKeepsItsEncoding() {
     var heartbeat = new ActorEnvelope(2, 3, true, List.of(), 1_048_577);
     byte[] golden = HexFormat.of().parseHex(GOLDEN_WITH_CREDIT);
 
     assertThat(format.encodeUnchecked(heartbeat)).isEqualTo(golden);
     assertThat(format.decode(golden)).isEqualTo(heartbeat);
-    assertThat(new RecordFormat<>(EnvelopeWithoutCredit.class).decode(golden))
-        .isEqualTo(new EnvelopeWithoutCredit(2, 3, true, List.of()));
   }
 }

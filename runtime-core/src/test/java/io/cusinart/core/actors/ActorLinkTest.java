@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The flow control of a link, as a peer of this or an earlier version sees it. */
+/** The flow control of a link, as a peer sees it. */
 final class ActorLinkTest implements ActorLink.Listener {
 
   /** Counts as a quarter of the window. */
@@ -101,17 +101,5 @@ final class ActorLinkTest implements ActorLink.Listener {
     receive(1, MESSAGE, MESSAGE, MESSAGE, REPLY);
 
     assertThat(sent.getLast().credit()).isEqualTo(1 + 5 * QUARTER);
-  }
-
-  @Test
-  void peerWithoutFlowControlGetsEverythingAndGoesDownAtAFullMailbox() {
-    receive(ActorEnvelope.NO_CREDIT);
-    sendMessages(100);
-    assertThat(sentLetters()).isEqualTo(100);
-
-    receive(ActorEnvelope.NO_CREDIT, MESSAGE);
-    room = false;
-    receive(ActorEnvelope.NO_CREDIT, MESSAGE);
-    assertThat(events).containsExactly("up", "letter", "the mailbox on this node is full");
   }
 }

@@ -236,7 +236,7 @@ final class ConsoleCommandHandlerTest {
   }
 
   @Test
-  void valueIsForwardedInTheFormThatEarlierReleasesRead() {
+  void valueIsForwardedAsItIsShown() {
     execute("set TCP::Share 5e-4 --all-nodes");
 
     assertThat(asked)

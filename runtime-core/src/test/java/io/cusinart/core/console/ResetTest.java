@@ -138,7 +138,6 @@ final class ResetTest {
     assertThat(join(start("a", 100)).run("get " + KEY)).isEqualTo("7");
   }
 
-  /** Earlier releases silently keep back a change whose valid name has an unknown module. */
   @Test
   void resetIsPublishedForAModuleThatNoNodeHas() throws IOException {
     start("a", 100).run("reset TCP::MaxConnections --all-nodes");

@@ -201,7 +201,7 @@ final class HealthMonitorTest {
   }
 
   @Test
-  void loadReportOfAnOlderVersionWithoutHealthReportIsAccepted() {
+  void loadReportWithoutHealthReportIsAccepted() {
     receiveRequest();
     answer(report());
     clock.timePasses(SETTINGS.checkInterval());

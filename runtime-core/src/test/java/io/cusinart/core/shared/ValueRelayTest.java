@@ -161,18 +161,6 @@ final class ValueRelayTest {
   }
 
   @Test
-  void aWorkerOfAnEarlierReleaseReadsFromTheOwnerAndIsNoRelay() {
-    first.link =
-        (request, _, call) ->
-            call.apply(new SharedMessage(request.id(), false, request.position(), Payload.EMPTY));
-
-    workers.forEach(worker -> assertThat(read(worker)).isEqualTo(value));
-
-    assertThat(first.sentBytes).hasValue(0);
-    assertThat(owner.sentBytes).hasValue(2L * SIZE);
-  }
-
-  @Test
   void aSlowLinkCarriesEachByteOnceEvenIfItsConnectionBreaksLate() {
     int bytesPerSecond = 1_000;
     var broken = new AtomicBoolean();

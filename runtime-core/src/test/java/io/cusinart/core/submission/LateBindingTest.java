@@ -118,7 +118,7 @@ final class LateBindingTest extends SubmitterFixture {
     learn(Duration.ofMillis(100));
     submit(2, Options.DEFAULT);
     sweepAfter(Duration.ofSeconds(31));
-    // A worker of an earlier release does not tell where the input is.
+    // The worker does not tell where the input is.
     sweepAfter(Duration.ofSeconds(34));
 
     assertThat(log.lines())

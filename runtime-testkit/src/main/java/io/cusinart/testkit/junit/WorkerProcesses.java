@@ -28,10 +28,7 @@ final class WorkerProcesses implements AutoCloseable {
 
   private static final String HOST = "127.0.0.1";
 
-  /**
-   * Port at which a worker's actor system listens. This is Pekko's own key, because older versions
-   * of the runtime have no setting for the port.
-   */
+  /** Port at which a worker's actor system listens, behind its relay. This is Pekko's own key. */
   private static final String BIND_PORT = "pekko.remote.artery.bind.port";
 
   /** Exceeds the 70 s after which a worker that finds no cluster exits and prints the reason. */

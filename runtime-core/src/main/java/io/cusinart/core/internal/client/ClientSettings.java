@@ -125,7 +125,7 @@ public final class ClientSettings implements AutoCloseable {
   public NodeSettings contact() {
     if (profile.filter(ProfileSeeds::isTunnel).isPresent()) {
       throw new RuntimeFailure.Unavailable(
-          "only SSH leads to the workers, but this client must join as a member, because of its settings or an older worker; `cusinart submit` without --local runs the program in the cluster instead",
+          "only SSH leads to the workers, but this client must join as a member, because of its settings or those of a worker; `cusinart submit` without --local runs the program in the cluster instead",
           RETRY_DELAY);
     }
     Contact contact = contactSeed(client);

@@ -67,7 +67,7 @@ final class ConnectBackCheck {
       // give up on a connection that has arrived, and no firewall is in front of the loopback.
       return (Boolean.parseBoolean(reply) || bound.isLoopbackAddress()) && hasConnection(nodePort);
     } catch (RuntimeFailure.Unavailable _) {
-      // A node of an older release lacks the service.
+      // The worker is still starting, or has not replied in time.
       return !bound.isLoopbackAddress() || isOnThisMachine(HostPort.of(introduction.actors()));
     }
   }

@@ -42,7 +42,6 @@ record BuildDigest(Map<String, Long> sums) {
   static final class Builder {
     private final Set<String> seen = new HashSet<>();
     private final Map<String, Long> sums = new HashMap<>();
-    private String sample = "";
 
     /** Adds a file unless an earlier one hides it. Returns its key, or empty if it is ignored. */
     Optional<String> add(String name, long crc) {
@@ -51,7 +50,6 @@ record BuildDigest(Map<String, Long> sums) {
         long mixed =
             new SplittableRandom(((long) name.hashCode() << Integer.SIZE) | crc).nextLong();
         sums.merge(key.get(), mixed, Long::sum);
-        sample = sample.isEmpty() ? name : sample;
       }
       return key;
     }
@@ -62,11 +60,6 @@ record BuildDigest(Map<String, Long> sums) {
       return settings.isEmpty()
           ? Optional.empty()
           : add(APPLICATION_CONF, Integer.toUnsignedLong(settings.hashCode()));
-    }
-
-    /** Returns the name of the first file, or an empty one. */
-    String sample() {
-      return sample;
     }
 
     BuildDigest build() {

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -104,10 +103,7 @@ public final class BuildLoader {
     // A program whose main runs on this worker has uploaded its jars already.
     Optional<HashedFiles> uploads = worker.kernel().findService(HashedFiles.class);
     List<Path> paths =
-        store.acquire(
-            files,
-            Objects.requireNonNullElse(list.checksums(), Map.of()),
-            uploads.map(source::preferring).orElse(source));
+        store.acquire(files, list.checksums(), uploads.map(source::preferring).orElse(source));
     awaitRetired();
     var created = new AtomicBoolean();
     LoadedBuild build;

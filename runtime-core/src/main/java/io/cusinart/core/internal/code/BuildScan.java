@@ -26,7 +26,6 @@ import java.util.zip.ZipInputStream;
 /**
  * The result of reading a class path. Immutable.
  *
- * @param sample the name of one file of the digest, or an empty one
  * @param classes the name of one class file of the digest from each entry that has one
  * @param sources the entry in which each key of the digest was found first
  * @param entries the entries to ship, which are all but those of the runtime; folders with their
@@ -35,7 +34,6 @@ import java.util.zip.ZipInputStream;
  */
 record BuildScan(
     BuildDigest digest,
-    String sample,
     List<String> classes,
     Map<String, Path> sources,
     Map<Path, Optional<Payload>> entries,
@@ -78,7 +76,7 @@ record BuildScan(
         reader.readJar(entry);
       }
     }
-    return new BuildScan(reader.digest.build(), sample, classes, reader.sources, entries, secrets);
+    return new BuildScan(reader.digest.build(), classes, reader.sources, entries, secrets);
   }
 
   private static BuildScan read(List<Path> classPath, EntryReader reader) throws IOException {
@@ -102,7 +100,6 @@ record BuildScan(
     }
     return new BuildScan(
         reader.digest.build(),
-        reader.digest.sample(),
         List.copyOf(reader.classes.values()),
         reader.sources,
         reader.entries,

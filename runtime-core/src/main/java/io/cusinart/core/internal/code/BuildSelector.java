@@ -98,7 +98,7 @@ public final class BuildSelector {
       return CompletableFuture.completedStage(
           stamp == own.stamp() && source == ownSource
               ? new CodeMessage.Done()
-              : new CodeMessage.Digest(Map.of(), ""));
+              : new CodeMessage.Digest(Map.of()));
     }
     if (request instanceof CodeMessage.GetDigest(long stamp, _, _)) {
       return CompletableFuture.supplyAsync(

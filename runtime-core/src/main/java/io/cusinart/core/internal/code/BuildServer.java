@@ -93,10 +93,10 @@ public final class BuildServer {
       case CodeMessage.GetDigest asked when asked.samplesSuffice() ->
           new CodeMessage.Samples(buildOf(asked.build()).sampleClasses());
       case CodeMessage.GetDigest(long stamp, _, _) ->
-          new CodeMessage.Digest(buildOf(stamp).digest().sums(), buildOf(stamp).sample());
+          new CodeMessage.Digest(buildOf(stamp).digest().sums());
       case CodeMessage.ListFiles(long stamp, var known) ->
           new CodeMessage.FileList(
-              buildOf(stamp).files(known == null ? Map.of() : known),
+              buildOf(stamp).files(known),
               relayFor(from),
               buildOf(stamp).checksumsByHash(),
               environment);

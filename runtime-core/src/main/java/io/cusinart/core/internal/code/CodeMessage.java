@@ -38,29 +38,28 @@ sealed interface CodeMessage {
   /** The names of some class files of a build. A worker that lacks one needs no digest. */
   record Samples(List<String> classes) implements CodeMessage {}
 
-  /** The checksums of a build, and the name of one of its files, or an empty one. */
-  record Digest(Map<String, Long> sums, String sample) implements CodeMessage {}
+  /** The checksums of a build. */
+  record Digest(Map<String, Long> sums) implements CodeMessage {}
 
   /**
    * Asks a client for the {@link FileList} of its build.
    *
-   * @param known hashes that the client need not compute, by {@link CodeFile#checksumOf}; null from
-   *     an earlier release
+   * @param known hashes that the client need not compute, by {@link CodeFile#checksumOf}
    */
-  record ListFiles(long build, @Nullable Map<String, String> known) implements CodeMessage {}
+  record ListFiles(long build, Map<String, String> known) implements CodeMessage {}
 
   /**
    * The files of a build.
    *
    * @param relay the incarnation of the worker from which the others read large files; 0 for none
    * @param checksums the {@link CodeFile#checksumOf} of the jars that the client has hashed, by
-   *     hash; null from an earlier release
-   * @param environment the values that the build's classes are to see; null from an earlier release
+   *     hash
+   * @param environment the values that the build's classes are to see; null from release 14
    */
   record FileList(
       List<CodeFile> files,
       long relay,
-      @Nullable Map<String, String> checksums,
+      Map<String, String> checksums,
       @Nullable ProgramEnvironment environment)
       implements CodeMessage {}
 

@@ -62,11 +62,6 @@ final class LocalBuild {
     return scan().digest();
   }
 
-  /** Returns the name of one file, by which a worker can often tell that it lacks the build. */
-  String sample() {
-    return scan().sample();
-  }
-
   /** Returns the names of some class files, which takes much less time than the digest. */
   List<String> sampleClasses() {
     return outline().classes();

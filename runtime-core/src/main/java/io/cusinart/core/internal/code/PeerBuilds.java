@@ -47,7 +47,7 @@ final class PeerBuilds {
   static CodeMessage answer(LocalBuild own, long stamp) {
     return stamp == own.stamp()
         ? new CodeMessage.Done()
-        : new CodeMessage.Digest(own.digest().sums(), "");
+        : new CodeMessage.Digest(own.digest().sums());
   }
 
   /** Starts the comparisons with new neighbors. Does not block. */

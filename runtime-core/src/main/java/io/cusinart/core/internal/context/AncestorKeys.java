@@ -9,7 +9,7 @@ import java.util.Map;
 
 /**
  * The keys whose results the ancestors of a task are computing. Their hashes are sent in a header,
- * which workers of earlier releases pass on, and which propagators do not see. Stateless.
+ * which propagators do not see. Stateless.
  */
 public final class AncestorKeys {
 

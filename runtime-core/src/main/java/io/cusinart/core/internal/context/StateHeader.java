@@ -3,8 +3,8 @@ package io.cusinart.core.internal.context;
 import java.util.Map;
 
 /**
- * The header with the writes to replicated state that a task must see. Nested tasks inherit it,
- * also through workers of earlier releases, and propagators do not see it. Stateless.
+ * The header with the writes to replicated state that a task must see. Nested tasks inherit it, and
+ * propagators do not see it. Stateless.
  */
 public final class StateHeader {
 

@@ -8,8 +8,7 @@ import java.util.List;
  * Lines that tasks have printed on one worker. The reply is an empty message. Immutable.
  *
  * @param dropped number of lines that were left out since the previous message
- * @param undelivered number of those that were within the rate limit, but could not be sent; 0 from
- *     earlier releases
+ * @param undelivered number of those that were within the rate limit, but could not be sent
  */
 record OutputMessage(List<Line> lines, long dropped, long undelivered) {
   static final OutputMessage EMPTY = new OutputMessage(List.of(), 0, 0);

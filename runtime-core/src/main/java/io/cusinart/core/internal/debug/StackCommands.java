@@ -44,7 +44,7 @@ public final class StackCommands {
    * @param task the id of the task, or of the first element of a batch
    * @param parent the task or batch that has submitted it; empty if a program has
    * @param state the state of its thread, or "queued"
-   * @param running null if it is queued, and from workers of earlier releases
+   * @param running null if it is queued
    */
   public record Attempt(
       String task,

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param shared the encoded shared values, by their ids in decimal, and the contents of the shared
  *     results, by their keys
  * @param code the classes with which the task ran
- * @param dependent whether the task needs its {@code dependencies}; earlier releases refuse it then
- * @param dependencies null if a worker of an earlier release has recorded the task
+ * @param dependent whether the task needs its {@code dependencies}
+ * @param dependencies null in an old file that lacks them
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record TaskRecording(

@@ -46,7 +46,7 @@ public final class StackFrames {
     return index;
   }
 
-  /** The mark looks like a frame of the JDK, so that the clients of all releases keep it. */
+  /** The mark looks like a frame of the JDK, so that clients keep it. */
   private static void markGap(List<StackTraceElement> kept, int omitted) {
     if (omitted > 0) {
       kept.add(new StackTraceElement("java.stack", "omitted", omitted + " frames", -1));

@@ -1,6 +1,6 @@
 /**
  * The way to an executor while no channel to it is open. A member sends actor messages over Artery,
- * which is also how it finds the executors of earlier releases. A thin client waits for the
+ * which is also how it finds the executors of workers without channels. A thin client waits for the
  * channel.
  */
 @NullMarked

@@ -123,7 +123,7 @@ public final class FailureReporter {
     }
   }
 
-  /** The result is empty if the worker is silent, or of an earlier release. */
+  /** The result is empty if the worker is silent. */
   private CompletionStage<Optional<WorkerFailures>> ask(PeerId worker, Call call) {
     return client.call(worker, call, CALL_TIMEOUT).handle((reply, _) -> Optional.ofNullable(reply));
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Recognizes the failures of a task that another node may not have. Stateless. */
 public final class NodeFaults {
 
-  /** Workers of all releases report these failures only as text. */
+  /** Workers report these failures only as text. */
   private static final Pattern MESSAGES =
       Pattern.compile(
           "(a task cannot spill, because )?shared results exceed the \\d+ bytes"

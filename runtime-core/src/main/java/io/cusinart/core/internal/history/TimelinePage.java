@@ -2,7 +2,6 @@ package io.cusinart.core.internal.history;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,11 +72,11 @@ public record TimelinePage(
    */
   public record Failure(String task, String type) {}
 
-  /** Copies the collections. A worker of an earlier release sends no inputs. */
+  /** Copies the collections. */
   public TimelinePage {
     ended = List.copyOf(ended);
     running = List.copyOf(running);
-    inputs = Map.copyOf(Objects.requireNonNullElse(inputs, Map.of()));
+    inputs = Map.copyOf(inputs);
   }
 
   /** Creates a page without inputs. */

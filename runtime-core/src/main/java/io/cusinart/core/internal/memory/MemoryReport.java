@@ -3,7 +3,6 @@ package io.cusinart.core.internal.memory;
 import io.cusinart.core.internal.spawned.ActorCensus;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -12,7 +11,7 @@ import java.util.stream.Collectors;
  *
  * @param limitBytes the limit for the stored data of all services
  * @param services in alphabetical order
- * @param actors the spawned actors in the node's heap, which an earlier release does not report
+ * @param actors the spawned actors in the node's heap
  */
 public record MemoryReport(
     String node, long limitBytes, List<Usage> services, List<ActorCensus.Group> actors) {
@@ -46,7 +45,7 @@ public record MemoryReport(
   /** Copies the lists. */
   public MemoryReport {
     services = List.copyOf(services);
-    actors = List.copyOf(Objects.requireNonNullElse(actors, List.of()));
+    actors = List.copyOf(actors);
   }
 
   /** Creates the report of a node without actors. */

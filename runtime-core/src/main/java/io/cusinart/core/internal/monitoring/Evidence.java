@@ -6,8 +6,8 @@ import java.util.Set;
  * The direct observations of one node, which a decision to remove members needs in addition to the
  * reports from gossip. Members are identified by their incarnations. Immutable.
  *
- * @param fullMesh whether every member monitors and reports all others, as earlier releases expect;
- *     the reports are then sufficient, and the sets are not used
+ * @param fullMesh whether every member monitors and reports all others; the reports are then
+ *     sufficient, and the sets are not used
  * @param answering the members that have recently answered this node, and this node itself
  * @param unreachable the members that this node cannot reach
  * @param overdue the unreachable members that have been silent for long enough to be removed, or

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * The facts that a submitter needs about a member. The member announces it as a role, so the
  * membership's gossip delivers it, and no further message is needed to discover an executor.
- * Members of earlier releases and members without channels have no profile. Immutable.
+ * Members without channels have no profile. Immutable.
  *
  * @param maxMessageBytes the largest request that its channels accept
  * @param processors the threads of its cpu pool at its start; 0 for a client

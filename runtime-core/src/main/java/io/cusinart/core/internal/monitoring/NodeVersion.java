@@ -56,7 +56,7 @@ public final class NodeVersion {
     return ROLE + CURRENT;
   }
 
-  /** Returns the version in the roles of a member. Members of earlier releases announce none. */
+  /** Returns the version in the roles of a member. A foreign member announces none. */
   public static Optional<String> of(Collection<String> roles) {
     return roles.stream()
         .filter(role -> role.startsWith(ROLE))

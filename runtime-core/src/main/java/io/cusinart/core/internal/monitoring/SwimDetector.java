@@ -58,7 +58,7 @@ public final class SwimDetector {
    * @param reports for each member that other workers report as unreachable, how many do
    * @param suspected the members that this node suspects for other reasons than heartbeats
    * @param fullMesh whether this node must monitor all members and report them without asking
-   *     helpers, because members of an earlier release decide by these reports
+   *     helpers, because the cluster has no worker, or one that decides by these reports alone
    */
   public record View(
       MonitoringRing ring, Map<Long, Integer> reports, Set<Long> suspected, boolean fullMesh) {

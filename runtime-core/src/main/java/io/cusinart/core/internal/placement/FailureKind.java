@@ -1,8 +1,8 @@
 package io.cusinart.core.internal.placement;
 
 /**
- * The reason why an attempt has no result. Replies have no field for it: workers of all releases
- * encode it in the delay of a failure, or in the text of a refusal. Only this type decodes them.
+ * The reason why an attempt has no result. Replies have no field for it: workers encode it in the
+ * delay of a failure, or in the text of a refusal. Only this type decodes them.
  */
 public enum FailureKind {
   /** The task has failed, and nothing suggests that another attempt would succeed. */
@@ -16,7 +16,7 @@ public enum FailureKind {
   /** The node has refused the attempt for another reason. */
   REFUSED;
 
-  /** A submitter of an earlier release takes it for a transient failure, and so retries it too. */
+  /** The delay that marks a fault of the node. */
   private static final long NODE_FAULT_NANOS = 2;
 
   private static final String STUCK_TEXT = "execution.max-stuck";

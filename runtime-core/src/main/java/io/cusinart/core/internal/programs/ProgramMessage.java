@@ -11,7 +11,7 @@ sealed interface ProgramMessage {
   PeerProtocol<ProgramMessage, ProgramMessage> PROTOCOL =
       new PeerProtocol<>(
           "cusinart-program",
-          // Older nodes ignore a type that they do not know, but take a new variant as malformed.
+          // Nodes ignore a type that they do not know, but take a new variant as malformed.
           RecordCodec.of(ProgramMessage.class, Warning.class),
           RecordCodec.of(ProgramMessage.class),
           new PeerProtocol.Limits(Duration.ofSeconds(30), 100, 1 << 20, 4L << 20));

@@ -130,7 +130,7 @@ final class RestartTurns {
     }
     return peers
         .call(worker, message, TIMEOUT)
-        .exceptionally(_ -> Verdict.of(worker + " does not reply, or runs an earlier release"));
+        .exceptionally(_ -> Verdict.of(worker + " does not reply"));
   }
 
   private Verdict replyTo(PeerId from, RestartMessage message) {

@@ -18,7 +18,7 @@ public interface EvolvingCodec {
    */
   byte[] encode(Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept);
 
-  /** Encodes an object with its times in the format of earlier releases, which has no offset. */
+  /** Encodes an object with its times in the local format, which has no offset. */
   byte[] encodeWithLocalTimes(Object value, SchemaRegistry schemas);
 
   /**

@@ -93,7 +93,7 @@ final class SwimDetectorTest implements SwimDetector.Effects {
   }
 
   @Test
-  void besideAnEarlierReleaseAllMembersAreMonitoredAndReportedWithoutHelpers() {
+  void inAFullMeshAllMembersAreMonitoredAndReportedWithoutHelpers() {
     grow();
     fullMesh = true;
     silent.addAll(LongStream.range(1, 10).boxed().toList());

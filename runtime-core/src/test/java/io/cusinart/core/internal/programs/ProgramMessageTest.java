@@ -27,7 +27,7 @@ final class ProgramMessageTest {
   }
 
   @Test
-  void warningHasItsGoldenBytesWhichEarlierReleasesIgnore() {
+  void warningHasItsGoldenBytesWhichANodeWithoutItsTypeIgnores() {
     byte[] bytes = encode(WARNING);
 
     assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(GOLDEN);

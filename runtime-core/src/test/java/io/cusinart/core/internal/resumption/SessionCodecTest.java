@@ -52,7 +52,7 @@ final class SessionCodecTest {
   }
 
   @Test
-  void messageWithoutANumberHasTheBytesOfEarlierReleases() {
+  void messageWithoutANumberHasItsPlainBytes() {
     var envelope = new Envelope.Data<>(0, plain.length, CANCEL);
 
     assertThat(bytesOf(envelope)).isEqualTo(plain);
