@@ -129,9 +129,7 @@ final class EditedClassesTest {
       var stored = new EncodedValue(worker.services().objects().encode(before.value(0)));
       ReplicatedState state = ReplicatedState.start(client);
       Supplier<ValueCodec> codec =
-          () ->
-              new ValueCodec(
-                  client.services().objects(), new SchemaStore(() -> state, () -> false));
+          () -> new ValueCodec(client.services().objects(), new SchemaStore(() -> state));
       assertThatThrownBy(() -> codec.get().decode(stored)).hasMessageContaining("was not stored");
 
       state.close();
@@ -146,7 +144,7 @@ final class EditedClassesTest {
     var second = CompiledVersion.of(directory, "enum Size {S}", "Size.S");
     try (Cusinart worker = startWorker(first);
         Cusinart client = connect(second, worker)) {
-      var schemas = new SchemaStore(() -> stateOf(worker), () -> false);
+      var schemas = new SchemaStore(() -> stateOf(worker));
       var one = new ValueCodec(worker.services().objects(), schemas);
       var other = new ValueCodec(client.services().objects(), schemas);
       EncodedValue stored = one.encode(first.value(0));

@@ -14,13 +14,9 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.core.TestSeed;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.state.crdt.Bucket;
-import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.internal.ElementTag;
 import io.cusinart.state.internal.handles.ElementKey;
-import io.cusinart.state.internal.handles.ValueCodec;
-import io.cusinart.state.internal.worker.BucketLimit;
 import io.cusinart.state.internal.worker.WorkerHandleContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,22 +65,6 @@ final class LargeCollectionTest {
 
   private void fill() {
     IntStream.range(0, MANY).mapToObj(Page::new).forEach(pages::add);
-  }
-
-  @Test
-  void earlierClientReadsAllThatFittedIntoABucketAndNeverAPart() {
-    ValueCodec values = context().values();
-    var earlier = new DeltaBuilder(Bucket.EMPTY, new DeltaBuilder.Author(1, 0, "n", 1, 0));
-    earlier.put(context().key().withField(values.encode(new Page(0))), EncodedValue.EMPTY);
-    int fitted = BucketLimit.FRAME_BYTES / (earlier.delta().bytes() - "pages".length());
-    IntStream.range(0, fitted).mapToObj(Page::new).forEach(pages::add);
-    assertThat(Stages.join(context().read(Bucket::size))).isEqualTo(fitted);
-
-    fill();
-
-    assertThatThrownBy(() -> Stages.join(context().read(Bucket::size)))
-        .isInstanceOf(RuntimeFailure.Invalid.class)
-        .hasMessageContaining("upgrade the client");
   }
 
   @Test

@@ -12,12 +12,12 @@ import io.cusinart.core.LocalCluster;
 import io.cusinart.core.TestSeed;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.state.crdt.internal.SpreadLayout;
-import io.cusinart.state.internal.BucketAddress;
 import io.cusinart.state.internal.handles.EntryRange;
 import io.cusinart.state.internal.handles.HandleContext;
 import io.cusinart.state.internal.handles.SharedMap;
 import io.cusinart.state.internal.service.PagedReads;
 import io.cusinart.state.replica.BucketWire;
+import io.cusinart.state.replica.Replica;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,7 +131,7 @@ final class OverwrittenValuesTest {
               workers
                   .replicas
                   .get(1)
-                  .fetch(new BucketAddress.Indexed("map", false, part), SimulatedWorkers.MAJORITY));
+                  .fetch(new Replica.Location("map", false, part), SimulatedWorkers.MAJORITY));
       workers.settle();
       assertSize(1, KEYS);
     }

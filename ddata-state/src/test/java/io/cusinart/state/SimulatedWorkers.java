@@ -6,9 +6,9 @@ import io.cusinart.api.state.StateKind;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.internal.schemas.SchemaRegistry;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.internal.handles.HandleFactory;
-import io.cusinart.state.internal.handles.SchemaStore;
 import io.cusinart.state.internal.handles.StateKindCodes;
 import io.cusinart.state.internal.handles.ValueCodec;
 import io.cusinart.state.internal.worker.WorkerHandleContext;
@@ -74,9 +74,17 @@ public final class SimulatedWorkers implements InvocationInterceptor {
 
   /** The handles store no schemas, which would take another thread. */
   private static StateManager handlesOf(WorkerState worker) {
-    var values =
-        new ValueCodec(
-            worker.values().objects(), new SchemaStore(() -> handlesOf(worker), () -> false));
+    var schemas =
+        new SchemaRegistry() {
+          @Override
+          public void register(long fingerprint, String schema) {}
+
+          @Override
+          public Optional<String> find(long fingerprint) {
+            return Optional.empty();
+          }
+        };
+    var values = new ValueCodec(worker.values().objects(), schemas);
     return new HandleFactory(worker, values, StateOptions.DEFAULT);
   }
 

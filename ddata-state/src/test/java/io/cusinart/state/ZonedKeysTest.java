@@ -23,7 +23,7 @@ final class ZonedKeysTest {
     try (var cluster = Cusinart.local(1)) {
       Cusinart node = cluster.nodes().getFirst();
       var objects = (EvolvingCodec) node.services().objects();
-      var schemas = new SchemaStore(() -> ReplicatedState.start(node), () -> false);
+      var schemas = new SchemaStore(() -> ReplicatedState.start(node));
       var values = new ValueCodec(node.services().objects(), schemas);
 
       for (Object key :
@@ -33,7 +33,6 @@ final class ZonedKeysTest {
         assertThat(values.encode(key)).isNotEqualTo(stored);
         assertThat(ElementKey.of(values, key).matches(stored)).as("%s", key).isTrue();
       }
-      // Earlier releases can read this format.
       assertThat(ElementKey.of(values, time).encoded()).isEqualTo(values.encode(time));
     }
   }
@@ -45,7 +44,7 @@ final class ZonedKeysTest {
     try (var cluster = Cusinart.local(1)) {
       Cusinart node = cluster.nodes().getFirst();
       var objects = (EvolvingCodec) node.services().objects();
-      var schemas = new SchemaStore(() -> ReplicatedState.start(node), () -> false);
+      var schemas = new SchemaStore(() -> ReplicatedState.start(node));
       var values = new ValueCodec(node.services().objects(), schemas);
       var stored = new EncodedValue(objects.encodeWithLocalTimes(slots, schemas));
 

@@ -40,11 +40,7 @@ public record EntryKey(String name, int kind, EncodedValue field) implements Com
     return kind == SET || kind == MAP;
   }
 
-  /**
-   * Returns the key whose {@link Declaration} marks this collection as spread over all buckets. Its
-   * kind is negative, so that it wins on a worker of an earlier release, which then refuses the
-   * name instead of returning a part of the collection.
-   */
+  /** Returns the key whose {@link Declaration} marks this collection as spread over all buckets. */
   public EntryKey spreadMark() {
     return new EntryKey(name, -kind);
   }

@@ -6,7 +6,6 @@ import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.Dot;
 import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EntryKey;
-import io.cusinart.state.internal.BucketAddress;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,7 +53,7 @@ final class DurableNameMerger {
   }
 
   private void merge(EntryKey name, int index) {
-    Bucket memory = replica.bucketOf(new BucketAddress.Indexed(name.name(), false, index));
+    Bucket memory = replica.bucketOf(new Replica.Location(name.name(), false, index));
     Merged last = merged.get(index);
     if (!memory.containsName(name) || (last != null && last.is(name, memory))) {
       return;

@@ -4,8 +4,8 @@ import io.cusinart.state.crdt.CausalContext;
 import java.util.List;
 
 /**
- * A request from one replica to another. Earlier releases know only {@link ReplicaRequest}. The
- * others name the incarnation of their sender, which the greeting of the stream lacks. Immutable.
+ * A request from one replica to another. Some name the incarnation of their sender, which the
+ * greeting of a stream from release 14 lacks. Immutable.
  */
 sealed interface PeerRequest
     permits ReplicaRequest,

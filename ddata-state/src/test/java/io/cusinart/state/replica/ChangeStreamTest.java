@@ -9,7 +9,6 @@ import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -102,31 +101,6 @@ final class ChangeStreamTest {
   }
 
   @Test
-  void workerOfAnEarlierReleaseGetsAllChangesInTheRequestsThatItKnows() {
-    var requests = new ArrayList<PeerRequest>();
-    ChangeSender sender =
-        writer
-            .linkTo(
-                new PeerReplica(
-                    reader.id,
-                    false,
-                    request -> {
-                      requests.add(request);
-                      return reader.serve(request);
-                    }))
-            .sender();
-    writer.increment("before", 1);
-    writer.replica.log().discard();
-    Stages.join(sender.send());
-    writer.increment("after", 2);
-    writer.replica.log().seal();
-    Stages.join(sender.send());
-
-    assertThat(reader.sum("before") + reader.sum("after")).isEqualTo(3);
-    assertThat(requests).hasSize(2).hasOnlyElementsOfType(ReplicaRequest.class);
-  }
-
-  @Test
   void workerThatStaysBehindIsReportedUntilItHasCaughtUp() {
     reader.repairFrom(writer);
     writer.increment("visits", 1);
@@ -154,7 +128,7 @@ final class ChangeStreamTest {
           reader.repairFrom(writer);
           return reader.serve(request);
         };
-    ReplicaLink link = writer.linkTo(new PeerReplica(reader.id, true, starting));
+    ReplicaLink link = writer.linkTo(new PeerReplica(reader.id, starting));
 
     writer.replica.close();
     Stages.join(new StateHandover(writer.replica, List.of(link), _ -> true).start());

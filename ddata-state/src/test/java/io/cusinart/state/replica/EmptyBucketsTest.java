@@ -15,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a starting node fetches only the buckets that some other node has. */
@@ -58,12 +57,12 @@ final class EmptyBucketsTest {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  private CompletableFuture<Void> transfer(UnaryOperator<ReplicaRequest> asRead) {
+  private CompletableFuture<Void> transfer() {
     starting.attachPropagator(
         new ClusterPropagator(
             starting,
             _ -> {},
-            (request, _, _, heard) -> askOthers(asRead.apply(request), heard),
+            (request, _, _, heard) -> askOthers(request, heard),
             () -> new Quorum(3, 3),
             ConcurrentHashMap.newKeySet()));
     return new StateTransfer(starting, Consistency.all(LONG), starting::open, () -> false)
@@ -80,14 +79,8 @@ final class EmptyBucketsTest {
 
   @Test
   void onlyBucketsWithContentAreFetched() {
-    assertFetched(transfer(UnaryOperator.identity()));
+    assertFetched(transfer());
     assertThat(requests).hasValue(1 + 2);
-  }
-
-  @Test
-  void allBucketsAreFetchedFromNodesOfAnEarlierRelease() {
-    assertFetched(transfer(each -> new ReplicaRequest(each.ordinal(), each.news())));
-    assertThat(requests).hasValue(1 + BucketId.COUNT);
   }
 
   @Test

@@ -13,8 +13,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests each rule by which worker 0 handles the refusals, failures and listings of one peer. */
 final class LinkRulesTest extends LargeStateFixture {
@@ -29,11 +27,9 @@ final class LinkRulesTest extends LargeStateFixture {
     super(folder);
   }
 
-  private PeerReplica peer(
-      boolean upgraded, Function<PeerRequest, CompletionStage<ReplicaReply>> answer) {
+  private PeerReplica peer(Function<PeerRequest, CompletionStage<ReplicaReply>> answer) {
     return new PeerReplica(
         replicas.node(1).peer(),
-        upgraded,
         request -> {
           requests.add(request);
           return answer.apply(request);
@@ -55,40 +51,28 @@ final class LinkRulesTest extends LargeStateFixture {
     return CompletableFuture.completedStage(ReplicaReply.listing(empty, EncodedValue.EMPTY, 0));
   }
 
-  @ParameterizedTest
-  @CsvSource({"false, true, true", "false, false, false", "true, true, false"})
-  void refusalIsIgnoredOnlyForADurableBucketOfAnEarlierRelease(
-      boolean upgraded, boolean durable, boolean ignored) {
-    Replica.Location name = durable ? ON_DISK : IN_MEMORY;
-    increment(0, name);
+  @Test
+  void refusalFailsTheSendingAndTheReadOfADurableBucket() {
+    increment(0, ON_DISK);
     replica.log().seal();
-    BucketSlot slot = replica.slotOf(name.name(), durable);
-    PeerReplica peer =
-        peer(
-            upgraded,
-            request ->
-                request instanceof ReplicaRequest bucket && bucket.ordinal() != slot.id().ordinal()
-                    ? CompletableFuture.completedStage(ReplicaReply.DONE)
-                    : REFUSED);
+    PeerReplica peer = peer(_ -> REFUSED);
 
-    assertThat(succeeds(new ChangeSender(replica, 1, peer, () -> 0, _ -> {}).send()))
-        .isEqualTo(ignored);
-    assertThat(succeeds(repairFrom(peer).read(slot))).isEqualTo(ignored);
+    assertThat(succeeds(new ChangeSender(replica, 1, peer, () -> 0, _ -> {}).send())).isFalse();
+    assertThat(succeeds(repairFrom(peer).read(replica.slotOf(ON_DISK.name(), true)))).isFalse();
   }
 
-  @ParameterizedTest
-  @CsvSource({"true, 0", "false, 2"})
-  void bucketsWithoutADigestAreReadOnlyFromAnEarlierRelease(boolean upgraded, int reads) {
-    cluster.await(repairFrom(peer(upgraded, _ -> listingWithout(2))).repair());
+  @Test
+  void bucketsWithoutADigestAreNotRead() {
+    cluster.await(repairFrom(peer(_ -> listingWithout(2))).repair());
 
-    assertThat(requests).hasSize(1 + reads);
+    assertThat(requests).hasSize(1);
   }
 
   @Test
   void repairThatFindsNoDifferenceDoesNotWaitForAnotherTransfer() {
     var _ = transfers.run(CompletableFuture::new);
 
-    CompletionStage<Boolean> repaired = repairFrom(peer(true, _ -> listingWithout(0))).repair();
+    CompletionStage<Boolean> repaired = repairFrom(peer(_ -> listingWithout(0))).repair();
     pass(100);
 
     assertThat(repaired).isCompleted();
@@ -98,9 +82,7 @@ final class LinkRulesTest extends LargeStateFixture {
   void lostRepliesDoNotShowThatAWorkerHasNoState() {
     ReplicaRepair repair =
         repairFrom(
-            peer(
-                true,
-                _ -> CompletableFuture.failedStage(new RuntimeFailure.Indeterminate("lost"))));
+            peer(_ -> CompletableFuture.failedStage(new RuntimeFailure.Indeterminate("lost"))));
 
     repair.closeGap();
     pass(20_000);
@@ -112,7 +94,7 @@ final class LinkRulesTest extends LargeStateFixture {
   @Test
   void gapDoesNotRepeatARunningRepair() {
     var listed = new CompletableFuture<Void>();
-    ReplicaRepair repair = repairFrom(peer(true, _ -> listed.thenCompose(_ -> listingWithout(0))));
+    ReplicaRepair repair = repairFrom(peer(_ -> listed.thenCompose(_ -> listingWithout(0))));
     repair.closeGap();
     pass(100);
 
@@ -125,7 +107,7 @@ final class LinkRulesTest extends LargeStateFixture {
 
   @Test
   void gapEndsThePauseAfterAFailedRepair() {
-    ReplicaRepair repair = repairFrom(peer(true, _ -> REFUSED));
+    ReplicaRepair repair = repairFrom(peer(_ -> REFUSED));
     repair.closeGap();
     pass(1_500);
     requests.clear();

@@ -22,11 +22,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /** The services of a simulated node, with the facts that state otherwise asks of a real one. */
 record SimulatedServices(KernelServices node) implements KernelServices, ActorAccess {
   @Override
-  public boolean hasRole(long incarnation, String role) {
-    return true;
-  }
-
-  @Override
   public long leastWorkerHeapBytes() {
     return node.maxHeapBytes();
   }

@@ -77,7 +77,7 @@ final class TestWorker {
   }
 
   ReplicaLink linkTo(TestWorker other) {
-    return links.computeIfAbsent(other, _ -> linkTo(new PeerReplica(other.id, true, other::serve)));
+    return links.computeIfAbsent(other, _ -> linkTo(new PeerReplica(other.id, other::serve)));
   }
 
   /** Sends the deltas, and returns false if they leave a gap. */

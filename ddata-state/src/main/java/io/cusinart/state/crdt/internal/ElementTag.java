@@ -6,8 +6,7 @@ import java.util.HexFormat;
  * The 64 bits by which a worker finds the entries that may hold a set element or map key, without
  * decoding them: the hash of the element, followed by its shape. Stateless.
  *
- * <p>A tag is stored as the node name of a write, which sets and maps do not show, and which all
- * releases preserve.
+ * <p>A tag is stored as the node name of a write, which sets and maps do not show.
  */
 public final class ElementTag {
 

@@ -1,9 +1,11 @@
 package io.cusinart.state.internal.client;
 
 import io.cusinart.api.state.Consistency;
+import io.cusinart.api.state.StateKind;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.internal.handles.ElementChanges;
 import io.cusinart.state.internal.handles.ElementCount;
 import io.cusinart.state.internal.handles.ElementKey;
@@ -17,6 +19,7 @@ import io.cusinart.state.replica.BucketWire;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -26,7 +29,22 @@ import java.util.function.Supplier;
  * update here, so workers need neither the client's functions nor its classes. Immutable.
  */
 record ClientHandleContext(ClientState state, ValueCodec values, Descriptor handle)
-    implements ClientContext {
+    implements HandleContext {
+
+  @Override
+  public EntryKey key() {
+    return handle.entryKey();
+  }
+
+  @Override
+  public StateKind kind() {
+    return handle.kind();
+  }
+
+  @Override
+  public boolean isOnClient() {
+    return true;
+  }
 
   @Override
   public HandleContext withLevel(Consistency newLevel) {
@@ -114,7 +132,7 @@ record ClientHandleContext(ClientState state, ValueCodec values, Descriptor hand
 
   @Override
   public CompletionStage<ElementCount> count() {
-    return exchange(ClientCollections::count, (_, count) -> count);
+    return exchange(context -> ClientCollections.count(this, context), (_, count) -> count);
   }
 
   @Override
@@ -127,6 +145,16 @@ record ClientHandleContext(ClientState state, ValueCodec values, Descriptor hand
       Function<Map<Integer, Bucket>, ElementChanges<R>> update) {
     return exchange(
         ClientCollections::read,
-        (context, parts) -> ClientCollections.apply(context, parts, update.apply(parts)));
+        (context, parts) -> ClientCollections.apply(context, update.apply(parts)));
+  }
+
+  @Override
+  public <R> Flow.Publisher<R> changes(Function<Bucket, R> reader) {
+    return changesOfParts(parts -> reader.apply(parts.getOrDefault(0, Bucket.EMPTY)));
+  }
+
+  @Override
+  public <R> Flow.Publisher<R> changesOfParts(Function<Map<Integer, Bucket>, R> reader) {
+    return state.subscriptions().publisherOf(handle, reader);
   }
 }

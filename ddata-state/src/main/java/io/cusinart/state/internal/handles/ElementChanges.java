@@ -28,11 +28,4 @@ public record ElementChanges<R>(R result, List<Removal> removals, List<Put> puts
 
   /** Adds an entry, or replaces the one with the same bytes. */
   public record Put(EncodedValue element, long tag, EncodedValue value) {}
-
-  /** Applies the changes to a collection that has only one bucket, and returns the result. */
-  public R applyTo(EntryKey name, DeltaBuilder builder) {
-    removals.forEach(each -> each.applyTo(name, builder));
-    puts.forEach(each -> builder.put(name.withField(each.element()), each.value()));
-    return result;
-  }
 }

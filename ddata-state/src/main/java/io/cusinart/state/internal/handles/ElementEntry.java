@@ -10,7 +10,7 @@ import java.util.Optional;
 public record ElementEntry(EncodedValue element, DotStore.Write latest) {
 
   /** Returns the value that wins among the entries of equal elements; empty if there are none. */
-  static Optional<EncodedValue> latestValue(List<ElementEntry> entries) {
+  public static Optional<EncodedValue> latestValue(List<ElementEntry> entries) {
     return entries.stream()
         .map(ElementEntry::latest)
         .min(LastWriterWins.BY_TIME)

@@ -188,13 +188,6 @@ public record ElementKey(
     return false;
   }
 
-  /** Writes a value for the element. The value replaces all its entries in the bucket. */
-  public void put(EntryKey name, DeltaBuilder builder, EncodedValue value) {
-    List<EntryKey> equal = equalKeys(name, builder.before(), _ -> {});
-    equal.forEach(builder::remove);
-    builder.put(equal.isEmpty() ? name.withField(encoded) : equal.getFirst(), value);
-  }
-
   /** Removes those writes of the element in the bucket whose dots match. */
   public void remove(EntryKey name, DeltaBuilder builder, Predicate<Dot> which) {
     equalKeys(name, builder.before(), _ -> {}).forEach(each -> builder.remove(each, which));

@@ -8,7 +8,6 @@ import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.internal.WriteCompletion;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -17,12 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * The common part of all handles: reads and writes one name of one kind. Immutable.
- *
- * <p>The default methods build each operation from {@link #read} and {@link #write}, and serve a
- * collection that has only one bucket.
- */
+/** The common part of all handles: reads and writes one name of one kind. Immutable. */
 public interface HandleContext {
 
   StateContext state();
@@ -89,52 +83,28 @@ public interface HandleContext {
   }
 
   /** Removes the value of a flag. */
-  default CompletionStage<Void> clear() {
-    return change(builder -> builder.remove(key()));
-  }
-
-  /** Returns the live entries of a set element or map key. */
-  default CompletionStage<List<ElementEntry>> find(ElementKey element) {
-    return read(bucket -> element.entriesIn(key(), List.of(bucket), state().nowMillis()));
-  }
+  CompletionStage<Void> clear();
 
   /**
    * Applies a function to the value of a set element or map key, which is empty if it is absent.
    */
-  default <R> CompletionStage<R> lookup(
-      ElementKey element, Function<Optional<EncodedValue>, R> reader) {
-    return find(element).thenApply(entries -> reader.apply(ElementEntry.latestValue(entries)));
-  }
+  <R> CompletionStage<R> lookup(ElementKey element, Function<Optional<EncodedValue>, R> reader);
 
-  default CompletionStage<Void> put(ElementKey element, EncodedValue value) {
-    return change(builder -> element.put(key(), builder, value));
-  }
+  CompletionStage<Void> put(ElementKey element, EncodedValue value);
 
-  default CompletionStage<Void> remove(ElementKey element) {
-    return change(builder -> element.remove(key(), builder, _ -> true));
-  }
+  CompletionStage<Void> remove(ElementKey element);
 
   /** Counts the elements of a set or map. */
-  default CompletionStage<ElementCount> count() {
-    return read(
-        bucket -> ElementCount.of(EntryRange.of(bucket, key()), List.of(), state().nowMillis()));
-  }
+  CompletionStage<ElementCount> count();
 
   /** Like {@link #read}, with all buckets of a set or map, by their indexes. */
-  default <R> CompletionStage<R> readParts(Function<Map<Integer, Bucket>, R> reader) {
-    return read(bucket -> reader.apply(Map.of(0, bucket)));
-  }
+  <R> CompletionStage<R> readParts(Function<Map<Integer, Bucket>, R> reader);
 
   /** Like {@link #update}, with all buckets of a set or map. */
-  default <R> CompletionStage<R> updateParts(
-      Function<Map<Integer, Bucket>, ElementChanges<R>> update) {
-    return update(builder -> update.apply(Map.of(0, builder.before())).applyTo(key(), builder));
-  }
+  <R> CompletionStage<R> updateParts(Function<Map<Integer, Bucket>, ElementChanges<R>> update);
 
   /** Like {@link #changes}, with all buckets of a set or map. */
-  default <R> Flow.Publisher<R> changesOfParts(Function<Map<Integer, Bucket>, R> reader) {
-    return changes(bucket -> reader.apply(Map.of(0, bucket)));
-  }
+  <R> Flow.Publisher<R> changesOfParts(Function<Map<Integer, Bucket>, R> reader);
 
   default String name() {
     return key().name();

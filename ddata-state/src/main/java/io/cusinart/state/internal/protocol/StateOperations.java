@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The protocol in which a client sends operations instead of deltas, and reads values in parts. It
- * adds to the {@link StateClientProtocol}, which is all that workers of earlier releases serve.
+ * adds to the {@link StateClientProtocol}.
  */
 @SuppressWarnings("ArrayRecordComponent")
 public // Messages are never compared.

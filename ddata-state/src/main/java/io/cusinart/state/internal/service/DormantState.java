@@ -32,12 +32,12 @@ import org.slf4j.LoggerFactory;
  * The replicated state of a worker before its first use. It starts the service {@code state} when a
  * client or another worker calls it, or when this worker joins workers that run it. Thread-safe.
  *
- * <p>Workers that a program or an earlier release has started do not announce their state. A
- * joining worker therefore asks each of the others, and stays dormant only if all of them are.
+ * <p>Workers that a program has started do not announce their state. A joining worker therefore
+ * asks each of the others, and stays dormant only if all of them are.
  */
 public final class DormantState implements Peers, IncarnationListener {
 
-  /** A call that every release answers, and that starts nothing. */
+  /** A call that starts nothing. */
   private static final Call PROBE = new Describe("cusinart-dormant-probe");
 
   /** The reply of a dormant worker to the probe. A running one sends no bucket. */

@@ -8,7 +8,6 @@ import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.internal.handles.ElementKey;
-import io.cusinart.state.internal.handles.HandleContext;
 import io.cusinart.state.internal.protocol.StateClientProtocol;
 import io.cusinart.state.internal.protocol.StateOperations;
 import io.cusinart.state.internal.protocol.StateOperations.Batch;
@@ -95,7 +94,7 @@ final class StateClientBatch {
     var lookups = new ArrayList<CompletionStage<?>>();
     for (Operation each : batch.ops()) {
       if (each.needsComparison()) {
-        HandleContext at =
+        WorkerHandleContext at =
             each.type() == Operation.PUT ? context.withLevel(Consistency.local()) : context;
         lookups.add(at.find(new ElementKey(new EncodedValue(each.element()), each.tag(), collect)));
       }

@@ -7,7 +7,6 @@ import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.Dot;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.crdt.internal.SpreadLayout;
-import io.cusinart.state.internal.BucketAddress;
 import io.cusinart.state.internal.SpreadCollections;
 import io.cusinart.state.internal.handles.ElementChanges;
 import io.cusinart.state.internal.handles.Handle;
@@ -33,7 +32,7 @@ import java.util.stream.IntStream;
  * The buckets that hold one name on a worker, either in memory or on disk, as calls of one
  * consistency use them. A <i>part</i> is the index of such a bucket. Immutable.
  */
-record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
+record NameBuckets(Replica replica, Replica.Location home, Consistency level) {
 
   /** Removes those of some writes in a bucket whose dots match. */
   interface Remover {
@@ -50,8 +49,8 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
     return level instanceof Consistency.Local;
   }
 
-  BucketAddress locationOf(int part) {
-    return new BucketAddress.Indexed(home.name(), home.durable(), part);
+  Replica.Location locationOf(int part) {
+    return new Replica.Location(home.name(), home.durable(), part);
   }
 
   Bucket bucket(int part) {
@@ -131,7 +130,7 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
   }
 
   private CompletionStage<?> write(
-      BucketAddress part, Consumer<DeltaBuilder> edit, Optional<Duration> timeToLive) {
+      Replica.Location part, Consumer<DeltaBuilder> edit, Optional<Duration> timeToLive) {
     var made = new AtomicBoolean();
     Function<DeltaBuilder, Boolean> update =
         Handle.withoutResult(edit.andThen(_ -> made.set(true)));
