@@ -91,38 +91,26 @@ final class LogIdentityTest {
   }
 
   @Test
-  void logsKeepTheirNumbersAndNewOnesAreCountedUntilTheLastNodeIsUpgraded() {
+  void oldLogsKeepTheirNumbersAndNewOnesFollowTheClock() {
     var logs = new SimulatedLogs(3, 2, 1);
     logs.append(1, APPEND_TO_DEFAULT);
-    logs.version = 2;
-    for (int node = 1; node <= 3; node++) {
-      var _ = logs.cluster.await(logs.on(1).configure("during-" + node, NO_CHANGE));
-      logs.restart(node);
-      logs.advanceSeconds(10);
-    }
+    logs.advanceSeconds(30);
+    logs.upgradeWithoutTheThirdNode();
     LogStatus after = logs.cluster.await(logs.on(1).configure("after", NO_CHANGE));
 
-    assertThat(List.of("default", LOG, "during-1", "during-2", "during-3"))
-        .map(each -> numberOf(logs, each))
-        .containsExactly(0L, 1L, 2L, 3L, 4L);
+    assertThat(List.of("default", LOG)).map(each -> numberOf(logs, each)).containsExactly(0L, 1L);
     assertThat(after.getNumber()).isGreaterThan(30_000);
   }
 
   @Test
-  void followerOfAnUnusedDefaultLogSurvivesTheUpgrade() {
+  void unusedDefaultLogOfAnOldStoreIsNumberedBeforeAFollowerSeesIt() {
     var logs = new SimulatedLogs(3, 3, 1);
-    logs.version = 2;
-    logs.restart(1);
-    logs.advanceSeconds(10);
+    logs.upgradeWithoutTheThirdNode();
     var follower = logs.on(1).cursor("default", OptionalLong.of(0));
     assertThat(logs.cluster.await(follower.next(1, 100, Duration.ZERO)).count()).isZero();
-    assertThat(follower.number()).hasValue(0);
-    for (int node = 2; node <= 3; node++) {
-      logs.restart(node);
-      logs.advanceSeconds(10);
-    }
     logs.append(2, APPEND_TO_DEFAULT);
 
+    assertThat(follower.number()).hasValue(numberOf(logs, "default"));
     assertThat(logs.cluster.await(follower.next(1, 100, Duration.ZERO)).count()).isOne();
   }
 }

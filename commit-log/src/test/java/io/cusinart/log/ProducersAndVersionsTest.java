@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules of version 1 of the commands, and what replaces them during a rolling upgrade. */
+/** The rules of version 1 of the commands, and their use on data of version 0. */
 final class ProducersAndVersionsTest {
 
   private static final Operation CREATE =
@@ -150,36 +150,26 @@ final class ProducersAndVersionsTest {
   }
 
   @Test
-  void newRulesBeginWhenTheLastNodeIsUpgraded() {
+  void storeAtVersionZeroHasAllRulesAlthoughANodeNeverReturns() {
     var logs = new SimulatedLogs(3, 3, 0);
     logs.fill(1, 100);
     logs.append(1, request("p", 0, "a"));
-    logs.version = 1;
-    logs.restart(1);
-    logs.advanceSeconds(10);
-    logs.restart(2);
-    logs.advanceSeconds(10);
-    var commit = GroupChange.newBuilder().setCommit(1);
+    logs.upgradeWithoutTheThirdNode();
 
-    assertFails(
-        Code.UNIMPLEMENTED,
-        "upgrade all nodes",
-        () -> logs.cluster.await(logs.on(1).startAt("new", 7, Configure.getDefaultInstance())));
+    var commit = GroupChange.newBuilder().setCommit(1);
     assertFails(
         Code.NOT_FOUND,
         "created again",
         () -> logs.cluster.await(logs.on(1).changeGroup(LOG, OptionalLong.of(9), "g", commit)));
-
-    logs.restart(3);
-    logs.advanceSeconds(10);
     assertThat(
             logs.cluster
                 .await(logs.on(1).startAt("new", 7, Configure.getDefaultInstance()))
                 .getFirst())
         .isEqualTo(7);
-    assertThat(logs.append(3, request("p", 0, "a"))).isEqualTo(100);
+    assertThat(logs.append(2, request("p", 0, "a"))).isEqualTo(100);
     assertFails(
-        Code.FAILED_PRECONDITION, "other records", () -> logs.append(3, request("p", 0, "z")));
+        Code.FAILED_PRECONDITION, "other records", () -> logs.append(2, request("p", 0, "z")));
+    logs.start(3);
     logs.awaitEqualFiles(1, 2, 3);
   }
 }

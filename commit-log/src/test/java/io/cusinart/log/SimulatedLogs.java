@@ -18,8 +18,10 @@ import io.cusinart.log.internal.machine.LogStateMachine;
 import io.cusinart.log.internal.proto.StateProto.Configure;
 import io.cusinart.log.internal.proto.StateProto.LogStatus;
 import io.cusinart.log.internal.proto.StateProto.Operation;
+import io.cusinart.log.internal.proto.StateProto.Operations;
 import io.cusinart.log.internal.segment.RecordPage;
 import io.cusinart.sharding.HashSpace;
+import io.cusinart.sharding.ReplicatedShards;
 import io.cusinart.sharding.ShardSettings;
 import io.cusinart.sharding.replication.RaftShards;
 import io.cusinart.testkit.services.SimulatedCluster;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -92,7 +95,51 @@ final class SimulatedLogs {
             version);
     common.set(opened::commonVersion);
     shards.put(node, opened);
-    clients.put(node, new LogClient(opened, scheduler, Metrics.NONE));
+    clients.put(
+        node, new LogClient(version < 2 ? new OldSender(opened) : opened, scheduler, Metrics.NONE));
+  }
+
+  /** Leaves the version of each command to the leader, so that a test can write old data. */
+  private record OldSender(ReplicatedShards shards) implements ReplicatedShards {
+
+    @Override
+    public int count() {
+      return shards.count();
+    }
+
+    @Override
+    public int shardOf(byte[] key) {
+      return shards.shardOf(key);
+    }
+
+    @Override
+    public CompletionStage<byte[]> execute(int shard, byte[] command) {
+      Operations sent = LogStateMachine.parse(Operations.parser(), command);
+      return shards.execute(shard, sent.toBuilder().clearNumbersFromClock().build().toByteArray());
+    }
+
+    @Override
+    public CompletionStage<byte[]> query(int shard, byte[] query) {
+      return shards.query(shard, query);
+    }
+
+    @Override
+    public CompletionStage<byte[]> watch(int shard, byte[] query, Duration wait) {
+      return shards.watch(shard, query, wait);
+    }
+
+    @Override
+    public void close() {
+      shards.close();
+    }
+  }
+
+  /** Stops all nodes, and starts the first two with the current version. */
+  void upgradeWithoutTheThirdNode() {
+    cluster.nodes().forEach(SimulatedNode::kill);
+    version = LogStateMachine.VERSION;
+    start(1);
+    start(2);
   }
 
   void start(int node) {

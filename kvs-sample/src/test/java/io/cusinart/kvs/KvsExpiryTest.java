@@ -38,11 +38,14 @@ final class KvsExpiryTest {
   }
 
   private static KvsClient open(KernelServices node) {
+    return open(node, StoreStateMachine.VERSION);
+  }
+
+  private static KvsClient open(KernelServices node, int version) {
     var settings = ShardSettings.DEFAULT.withSpace(new HashSpace(1, 3));
     var clock = new ClusterWallClock(node);
     var shards =
-        RaftShards.open(
-            node, "kvs", settings, () -> new StoreStateMachine(clock), StoreStateMachine.VERSION);
+        RaftShards.open(node, "kvs", settings, () -> new StoreStateMachine(clock), version);
     return new KvsClient(
         new StoreClient(shards, StoreBatch.Limits.NONE, node.scheduler(), Duration.ofSeconds(20)),
         100);
@@ -64,6 +67,24 @@ final class KvsExpiryTest {
 
   private OperationResult read(Bytes key) {
     return cluster.await(client.run(new Operation.Get(key, true)));
+  }
+
+  @Test
+  void storeAtVersionZeroKeepsAbsoluteExpiryAlthoughANodeNeverReturns() {
+    var old = new SimulatedCluster(3, 1);
+    KvsClient before =
+        old.nodes().stream().map(each -> open(each.services(), 0)).toList().getFirst();
+    old.await(before.put(SESSION, VALUE, Condition.NONE, Lifetime.UNLIMITED));
+    old.nodes().forEach(SimulatedNode::kill);
+    var _ = open(old.node(2).start());
+    KvsClient after = open(old.node(1).start());
+
+    long instant = after.store().scheduler().currentTimeMillis() + HOUR.toMillis();
+    old.await(after.put(TOKEN, VALUE, Condition.NONE, Lifetime.until(instant)));
+
+    assertThat(old.await(after.get(SESSION))).isPresent();
+    assertThat(old.await(after.run(new Operation.Get(TOKEN, true))).expiresAtMillis())
+        .isEqualTo(instant);
   }
 
   @Test

@@ -42,7 +42,7 @@ public interface ReplicatedShards extends AutoCloseable {
    * {@link DiskStateMachine}, or else that of the leader. The result is empty if there was none in
    * time, or if the replica has lost its leader or loaded a snapshot; the caller then sends a query
    * or watches again. Fails with {@link RuntimeFailure.Unavailable} if no replica accepts the
-   * watch, as those of earlier releases do not.
+   * watch.
    *
    * @param wait at most one minute
    */

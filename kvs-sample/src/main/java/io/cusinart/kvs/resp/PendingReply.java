@@ -145,7 +145,7 @@ final class PendingReply {
 
   /** Returns a step of one operation. */
   static Step step(int shard, Operation operation, StoreBatch.Limits limits) {
-    // An atomic step is sent alone, so its refusal during an upgrade affects no other step.
+    // An atomic step is sent alone, so its refusal affects no other step.
     boolean atomic = operation instanceof Operation.OnSeveralKeys;
     return new Step(shard, new StoreBatch(List.of(operation), List.of(), atomic, limits));
   }

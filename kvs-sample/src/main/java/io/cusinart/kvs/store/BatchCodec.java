@@ -83,7 +83,7 @@ public final class BatchCodec {
 
   /**
    * Returns an encoded batch whose memory limit, if it has one, is at most this. The field is
-   * appended: every release reads the last of its occurrences.
+   * appended, and the last of its occurrences counts.
    */
   static byte[] withMemoryLimit(byte[] batch, long maxBytes) {
     long limit = Math.max(1, maxBytes);

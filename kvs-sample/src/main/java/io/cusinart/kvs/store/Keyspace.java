@@ -106,7 +106,7 @@ final class Keyspace {
   }
 
   void setExpiry(StoredEntry entry, KeyExpiry expiry) {
-    // Replicas of version 0 do not count, and all replicas must agree.
+    // Commands of version 0 do not count, also when an old log is applied again.
     int changes = commandVersion == 0 ? 0 : (entry.expiryChanges + 1) & Integer.MAX_VALUE;
     put(new StoredEntry(entry.key, entry.value, entry.hash, entry.version, expiry, changes));
   }

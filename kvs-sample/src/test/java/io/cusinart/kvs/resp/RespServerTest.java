@@ -444,20 +444,4 @@ final class RespServerTest {
       assertThat(client.call("KEYS", "*")).isEqualTo("*1|$1|a|");
     }
   }
-
-  @Test
-  void newCommandsAreRefusedUntilAllReplicasKnowThem() throws IOException {
-    shards.setCommonVersion(0);
-    try (var client = connect()) {
-      client.send("INCR a\r\nRENAME a {a}b\r\nINCR a\r\n");
-      assertThat(client.readReply()).isEqualTo(":1|");
-      assertThat(client.readReply()).contains("update all nodes");
-      assertThat(client.readReply()).isEqualTo(":2|");
-      assertThat(transaction(client, "DEL a", "MSETNX {a}b 1")).contains("update all nodes");
-      assertThat(client.call("EXPIREAT", "a", "99999999999")).isEqualTo(":1|");
-
-      shards.setCommonVersion(1);
-      assertThat(client.call("RENAME", "a", "{a}b")).isEqualTo("+OK|");
-    }
-  }
 }

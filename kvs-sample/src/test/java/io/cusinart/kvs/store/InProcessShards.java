@@ -35,7 +35,6 @@ public final class InProcessShards implements ReplicatedShards {
   private final LongSupplier clock;
   private final AtomicInteger commands = new AtomicInteger();
   private volatile Fault fault = Fault.NONE;
-  private volatile int commonVersion = StoreStateMachine.VERSION;
 
   /** Creates shards whose time is that of the clock. */
   public InProcessShards(int count, LongSupplier clock) {
@@ -54,16 +53,6 @@ public final class InProcessShards implements ReplicatedShards {
   /** Sets the fault from which all later calls suffer. */
   public void setFault(Fault newFault) {
     fault = newFault;
-  }
-
-  /** Sets the version that all replicas are said to have. */
-  public void setCommonVersion(int version) {
-    commonVersion = version;
-  }
-
-  @Override
-  public int commonVersion() {
-    return commonVersion;
   }
 
   /** Returns the number of commands carried out. */

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Writes and reads the due time of an encoded state, a field that earlier releases skip. */
+/** Writes and reads the due time of an encoded state. */
 final class DueTimeCodec {
 
   /** Holds the milliseconds since 1970 plus one, because a field of 0 is not written. */

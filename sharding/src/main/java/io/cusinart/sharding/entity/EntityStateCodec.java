@@ -32,7 +32,7 @@ final class EntityStateCodec<S> {
 
   private static final int PLAIN = 1;
 
-  /** Marks a body with type tags, which earlier versions then refuse instead of misreading it. */
+  /** Marks a body with type tags. */
   private static final int EXTENDED = 2;
 
   /** A decoded state, with the stored components that its classes lack. */

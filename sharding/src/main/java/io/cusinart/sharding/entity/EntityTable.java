@@ -265,7 +265,7 @@ final class EntityTable {
         .min(Comparator.naturalOrder());
   }
 
-  /** Returns a snapshot, which has the format of version 0 until a deletion or a receipt occurs. */
+  /** Returns a snapshot, which has only the states until a deletion or a receipt occurs. */
   ReplicatedStateMachine.Snapshot snapshot() {
     var copy = new TreeMap<>(states);
     long floor = versionFloor;

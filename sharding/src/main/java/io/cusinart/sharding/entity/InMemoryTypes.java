@@ -1,7 +1,5 @@
 package io.cusinart.sharding.entity;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.restarts.RestartGuard;
@@ -26,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,9 +41,9 @@ final class InMemoryTypes
   /**
    * The types that a worker has declared, with their idle times.
    *
-   * @param code the {@link CodeFingerprint} of each type; null from earlier releases
+   * @param code the {@link CodeFingerprint} of each type
    */
-  record Declared(Map<String, Optional<Duration>> types, @Nullable Map<String, Integer> code) {}
+  record Declared(Map<String, Optional<Duration>> types, Map<String, Integer> code) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(InMemoryTypes.class);
 
@@ -145,7 +142,7 @@ final class InMemoryTypes
     return Optional.ofNullable(regions.get(type)).flatMap(InMemoryEntities::region);
   }
 
-  /** A worker that announces nothing has an earlier version, which has no standby regions. */
+  /** A worker that has announced nothing yet is assumed to have the type. */
   private boolean canRun(NodeId worker, String type) {
     if (worker.equals(node.membership().now().self().id())) {
       return own.containsKey(type);
@@ -183,9 +180,8 @@ final class InMemoryTypes
     if (!declared.types().isEmpty() || otherWorkers().contains(worker.id())) {
       announced.put(worker.id(), declared); // Clients are not kept.
     }
-    Map<String, Integer> code = requireNonNullElse(declared.code(), Map.of());
     ownCode.forEach((type, here) -> {
-      int there = code.getOrDefault(type, here);
+      int there = declared.code().getOrDefault(type, here);
       if (there != here && otherCode.add(Map.entry(type, there))) {
         LOG.warn(
             "The in-memory entities [{}] run other code on worker [{}] (checksum {}) than this node has (checksum {}); restart the workers with this build, or use stored entities",

@@ -24,10 +24,7 @@ sealed interface StoreReply {
   /** The refusal of an update that does not build on the current version. */
   record Conflict() implements StoreReply {}
 
-  /**
-   * The leader's refusal. Callers of version 0 read it as a conflict, and retry until their
-   * timeout.
-   */
+  /** The leader's refusal. */
   record Refused(StoreOperation.Refusal refusal) implements StoreReply {}
 
   /** The confirmation of a save. */

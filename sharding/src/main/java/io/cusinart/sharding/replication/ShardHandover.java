@@ -105,7 +105,7 @@ final class ShardHandover implements Handover {
   private Optional<String> findObjection(HashSpace space) {
     Map<Integer, List<Long>> successors = assignment.successorsOf(directory.self(), space);
     for (int shard : heldShards()) {
-      Optional<String> found = objectionOf(shard, successors.getOrDefault(shard, List.of()), space);
+      Optional<String> found = objectionOf(shard, successors.getOrDefault(shard, List.of()));
       if (found.isPresent()) {
         return Optional.of("shard %s of %s %s".formatted(shard, name, found.get()));
       }
@@ -113,13 +113,11 @@ final class ShardHandover implements Handover {
     return Optional.empty();
   }
 
-  private Optional<String> objectionOf(int shard, List<Long> successors, HashSpace space) {
+  private Optional<String> objectionOf(int shard, List<Long> successors) {
     List<Long> absent =
         inspector.groupOf(shard).members().without(directory.self()).voters().stream()
             .filter(assignment::isExpectedBack)
             .toList();
-    List<Long> outdated =
-        successors.stream().filter(each -> directory.conditionOf(each).isEmpty()).toList();
     if (inspector.isLost(shard)) {
       return Optional.of(ShardInspector.NO_MAJORITY);
     } else if (!absent.isEmpty() && successors.size() <= absent.size()) {
@@ -129,10 +127,6 @@ final class ShardHandover implements Handover {
     } else if (successors.isEmpty()) {
       return Optional.of(
           "has no other node with enough memory and disk space to move to; add one first");
-    } else if (successors.size() < space.replicas() && !outdated.isEmpty()) {
-      return Optional.of(
-          "cannot shrink with an earlier release on %s; upgrade that first, or add a node"
-              .formatted(namesOf(outdated)));
     } else if (pollCheck(shard) instanceof RemovalCheck.Failed(long member, String file)) {
       return Optional.of(
           "may have its only intact copy of the file %s on this node; %s cannot repair its own, so check that disk"

@@ -14,7 +14,7 @@ import java.util.List;
  * @param lost whether no majority of its disks is there
  * @param last end of the log on this node; zero without a replica
  * @param note its move or its problem, for operators
- * @param store name of the node's store; empty if its release reports none
+ * @param store name of the node's store; empty if it has none
  */
 public record ShardStatus(
     String space,

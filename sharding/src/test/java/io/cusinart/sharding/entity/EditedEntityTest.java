@@ -117,7 +117,7 @@ final class EditedEntityTest {
             client,
             "entities",
             SETTINGS,
-            () -> EntityStoreTest.storeOf(client, EntitySettings.DEFAULT, true),
+            () -> EntityStoreTest.storeOf(client, EntitySettings.DEFAULT),
             StoreOperation.VERSION);
     byte[] foreignReply = {-1, -1};
     cluster.await(

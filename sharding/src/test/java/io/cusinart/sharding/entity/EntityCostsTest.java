@@ -24,7 +24,7 @@ final class EntityCostsTest {
   private final SimulatedCluster cluster = new SimulatedCluster(1, 1);
   private final KernelServices node = cluster.node(1).services();
   private final List<EntityStore> stores =
-      Stream.generate(() -> EntityStoreTest.storeOf(node, EntitySettings.DEFAULT, true))
+      Stream.generate(() -> EntityStoreTest.storeOf(node, EntitySettings.DEFAULT))
           .limit(4)
           .toList();
   private final LocalShards shards = new LocalShards();

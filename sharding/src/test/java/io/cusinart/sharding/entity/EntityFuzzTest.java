@@ -52,7 +52,7 @@ final class EntityFuzzTest {
             COMMIT,
             new StoreOperation.Delete("t/a"),
             new StoreOperation.Restore(List.of(new Item("t/a", "", DATA, 0))),
-            Refusal.NOT_UPGRADED,
+            new Refusal("full", true),
             new StoreOperation.ListIds("t", "a", 1),
             new ListDue("t", 1, "a", 1),
             new LeaseDue("t", 1, List.of(new TaskEnd("a", 1, "failure")), List.of("b"), 1),
@@ -77,7 +77,8 @@ final class EntityFuzzTest {
 
     Fuzz.of(
             "entity replies",
-            Stream.of(reply, table.stateOf("t/a"), new StoreReply.Refused(Refusal.NOT_UPGRADED))
+            Stream.of(
+                    reply, table.stateOf("t/a"), new StoreReply.Refused(new Refusal("full", true)))
                 .map(StoreReply::encode),
             ProtocolFailure.class,
             StoreReply::decode)

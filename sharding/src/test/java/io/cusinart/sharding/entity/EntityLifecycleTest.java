@@ -205,26 +205,21 @@ final class EntityLifecycleTest {
   }
 
   @Test
-  void newKindsOfCommandsAreRefusedWhileAWorkerHasVersionZero() {
-    var mixed = new SimulatedCluster(3, 1);
-    KernelServices old = mixed.node(3).services();
-    RaftShards.open(
-        old, "entities", SETTINGS.shards(), () -> EntityStoreTest.storeOf(old, SETTINGS, false));
-    Entities.open(mixed.node(2).services(), SETTINGS).stored("note", new Note(""));
-    var type = Entities.open(mixed.node(1).services(), SETTINGS).stored("note", new Note(""));
-    for (String id : List.of("a", "b", "c")) {
-      mixed.await(type.ask(id, "x"));
-      for (var each : List.of(type.delete(id), type.ask(id, "delete"), type.ask(id, "y", "key"))) {
-        assertThatThrownBy(() -> mixed.await(each))
-            .hasCauseInstanceOf(RuntimeFailure.Unavailable.class)
-            .hasMessageContaining("finish the upgrade");
-      }
+  void storeAtVersionZeroTakesAllCommandsAlthoughANodeNeverReturns() {
+    var old = new SimulatedCluster(3, 1);
+    for (SimulatedNode each : old.nodes()) {
+      KernelServices node = each.services();
+      RaftShards.openNamed(
+          node, "entities", SETTINGS.shards(), () -> EntityStoreTest.storeOf(node, SETTINGS), 0);
     }
-    mixed.node(3).kill();
-    Entities.open(mixed.node(3).start(), SETTINGS);
-    mixed.advance(Duration.ofSeconds(10));
+    old.advance(Duration.ofSeconds(10));
+    old.nodes().forEach(SimulatedNode::kill);
+    Entities.open(old.node(2).start(), SETTINGS);
+    var type = Entities.open(old.node(1).start(), SETTINGS).stored("note", new Note(""));
 
-    assertThat(mixed.await(type.ask("a", "y", "key"))).isEqualTo("xy");
+    assertThat(old.await(type.ask("a", "x", "key"))).isEqualTo("x");
+    assertThat(old.await(type.ask("a", "x", "key"))).isEqualTo("x");
+    assertThat(old.await(type.delete("a"))).isTrue();
   }
 
   @Test

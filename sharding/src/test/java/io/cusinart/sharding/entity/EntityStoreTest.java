@@ -30,14 +30,13 @@ final class EntityStoreTest {
   private static final byte[] REPLY = {7};
 
   private final EntityStore store =
-      storeOf(new SimulatedCluster(1, 1).node(1).services(), EntitySettings.DEFAULT, true);
+      storeOf(new SimulatedCluster(1, 1).node(1).services(), EntitySettings.DEFAULT);
 
-  static EntityStore storeOf(KernelServices node, EntitySettings settings, boolean upgraded) {
+  static EntityStore storeOf(KernelServices node, EntitySettings settings) {
     return new EntityStore(
         new EntityStore.Context(
             new EntityHost(),
             new EntityMemory(node, settings),
-            () -> CompletableFuture.completedStage(upgraded),
             _ -> Optional.empty(),
             settings::keyRetention,
             node.scheduler()),
@@ -124,10 +123,9 @@ final class EntityStoreTest {
   }
 
   @Test
-  void refusedSaveOfAVersionZeroCallerIsAnsweredWithTheCurrentState() {
+  void refusedSaveIsAnsweredWithTheCurrentState() {
     var cluster = new SimulatedCluster(1, 1);
-    var full =
-        storeOf(cluster.node(1).services(), EntitySettings.DEFAULT.withMaxMemoryBytes(1), true);
+    var full = storeOf(cluster.node(1).services(), EntitySettings.DEFAULT.withMaxMemoryBytes(1));
     full.apply(new Save("t/a", 0, STATE).encode(), 0);
     var reply = new CompletableFuture<byte[]>();
     full.execute(

@@ -104,7 +104,7 @@ public final class LogConnection implements AutoCloseable {
     return connection;
   }
 
-  /** Gives the default log of a new store its number, which older clients would not wait for. */
+  /** Gives the default log of a new store its number before a client asks for it. */
   private void numberDefaultLog() {
     if (!closed) {
       var _ =

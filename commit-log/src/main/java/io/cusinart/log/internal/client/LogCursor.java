@@ -105,7 +105,7 @@ public final class LogCursor {
   }
 
   private void onStatus(Request request, LogStatus status) {
-    // An unused default log changes its number 0 when the last node is upgraded to version 2.
+    // An unused default log changes its number 0 with its first command of version 2.
     LogStatus before = known;
     boolean renumbered = before != null && before.getNumber() == 0 && offset == 0;
     if (number.orElse(status.getNumber()) != status.getNumber() && !renumbered) {

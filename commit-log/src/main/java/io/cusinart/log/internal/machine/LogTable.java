@@ -126,7 +126,7 @@ final class LogTable {
    */
   Result apply(Operation operation, Operations command, long timeMillis) {
     String name = operation.getLog();
-    // A replica of version 0 ignores the fields of version 1, and refuses its operations.
+    // A stored command of version 0 ignores the fields of version 1, and refuses its operations.
     boolean upgraded = versionOf(command) >= 1;
     if (!upgraded && (operation.hasStartAt() || operation.hasSplit())) {
       return query(operation, timeMillis);

@@ -119,13 +119,13 @@ public final class ReplicaReads implements PeerHandler<ReadRequest, ShardReply> 
     });
   }
 
-  /** Asks a member for the progress of a check. An earlier release cannot check, and passes. */
+  /** Asks a member for the progress of a check. */
   public CompletionStage<FileCheck> check(long member, ReadRequest.Check check) {
     return send(member, check, REPLY_MARGIN)
-        .thenApply(reply ->
+        .thenCompose(reply ->
             reply instanceof ShardReply.Result(byte[] data)
-                ? FileCheck.decode(data)
-                : FileCheck.PASSED);
+                ? CompletableFuture.completedStage(FileCheck.decode(data))
+                : unavailable());
   }
 
   /** Returns the size of all parts of files that this node has fetched. */

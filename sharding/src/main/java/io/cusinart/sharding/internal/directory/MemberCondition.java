@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param shardBytes the approximate size of its replica of each shard
  * @param damaged shards of which it has lost entries by which it still votes
  * @param copiedBytes the size of the files that it has copied from others since it started
- * @param memory its limits for stored data; null from earlier releases
+ * @param memory its limits for stored data; null while it starts
  */
 public record MemberCondition(
     boolean removing,
@@ -28,7 +28,7 @@ public record MemberCondition(
    *
    * @param otherBytes the data that its other services store in the heap
    * @param limitBytes the size of all data at which this service refuses writes; 0 if it never does
-   * @param reservedDiskBytes the free space that new data must leave; 0 from earlier releases
+   * @param reservedDiskBytes the free space that new data must leave
    */
   public record Memory(long otherBytes, long limitBytes, long reservedDiskBytes) {}
 

@@ -162,7 +162,7 @@ public final class MemberDirectory {
     availability = now;
   }
 
-  /** Returns the condition of a member; empty unless it is admitted and its release reports one. */
+  /** Returns the condition of a member; empty unless it is admitted. */
   public Optional<MemberCondition> conditionOf(long member) {
     return member == self()
         ? Optional.of(condition)

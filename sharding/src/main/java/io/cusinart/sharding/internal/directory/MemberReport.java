@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param history the durable generations of its disk
  * @param names the node of each member that it knows
  * @param retired members whose disk was found to be restored from a backup
- * @param versions the versions of the service's commands; null from earlier releases
- * @param condition capacity and state of its replicas; null from earlier releases
+ * @param versions the versions of the service's commands; null in {@link #NONE}
+ * @param condition capacity and state of its replicas; null in {@link #NONE}
  */
 public record MemberReport(
     long sequence,
@@ -23,7 +23,7 @@ public record MemberReport(
     VersionGate.@Nullable Versions versions,
     @Nullable MemberCondition condition) {
 
-  /** The report that is assumed of a node whose version sends none. */
+  /** The report that is assumed of a state without one. */
   static final MemberReport NONE =
       new MemberReport(
           0,
@@ -38,7 +38,7 @@ public record MemberReport(
   /**
    * The node of a member.
    *
-   * @param location null for a member with a disk, and from earlier releases
+   * @param location null for a member with a disk
    */
   public record Name(long id, String node, @Nullable MemberLocation location) {}
 

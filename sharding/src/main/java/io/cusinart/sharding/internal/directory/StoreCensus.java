@@ -119,16 +119,12 @@ public record StoreCensus(Map<PeerId, TableState> states) {
         .filter(each -> !each.equals(own) && hasAllMembers(each));
   }
 
-  /**
-   * Tests if a store was knowingly created without another one that has data. Nodes of earlier
-   * releases compare only sizes, so all must do that while one is present, or both stores could go.
-   */
+  /** Tests if a store was knowingly created without another one that has data. */
   private boolean yieldsToOriginal(ShardTable store) {
-    return states.values().stream().allMatch(each -> each.founding() != null)
-        && othersWithData(store).stream()
-            .filter(each -> each.shards() == store.shards())
-            .map(this::foundingOf)
-            .anyMatch(foundingOf(store)::yieldsTo);
+    return othersWithData(store).stream()
+        .filter(each -> each.shards() == store.shards())
+        .map(this::foundingOf)
+        .anyMatch(foundingOf(store)::yieldsTo);
   }
 
   private Founding foundingOf(ShardTable store) {
@@ -137,10 +133,7 @@ public record StoreCensus(Map<PeerId, TableState> states) {
         .reduce(Founding.UNKNOWN, Founding::merge);
   }
 
-  /**
-   * A store that is about to end must not prevail. Its members may be leaving, or run an earlier
-   * release that drops a store without a majority.
-   */
+  /** A store that is about to end, because its members are leaving, must not prevail. */
   private boolean hasAllMembers(ShardTable store) {
     List<Long> present =
         holdersOf(store)

@@ -15,7 +15,7 @@ public sealed interface TableRequest {
   /**
    * Asks a node for its state.
    *
-   * @param sender the state of the caller; null from clients and from earlier versions
+   * @param sender the state of the caller; null from clients
    */
   record GetState(@Nullable TableState sender) implements TableRequest {}
 

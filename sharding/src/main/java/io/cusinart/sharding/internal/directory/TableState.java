@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param member number of the node's disk
  * @param accepted the table that the node has accepted last
  * @param agreed whether all members have accepted that table, so that it never changes again
- * @param report the node's present condition; null in the log, and from earlier versions
- * @param founding the creation of the accepted table; null from earlier versions
+ * @param report the node's present condition; null in the log
+ * @param founding the creation of the accepted table; null in the logs of release 7 and earlier
  */
 public record TableState(
     long member,

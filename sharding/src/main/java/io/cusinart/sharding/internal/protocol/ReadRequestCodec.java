@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadRequestCodec implements MessageCodec<ReadRequest> {
 
-  /** Earlier releases take a check for a fetch from this shard, and reply that they lack it. */
+  /** Marks a check in field 1. */
   private static final int NO_SHARD = Integer.MAX_VALUE;
 
   @Override

@@ -36,13 +36,10 @@ final class ResultTable implements ReplicatedStateMachine {
   /** The first byte of a reply that continues with the holder of a claim. */
   private static final byte CLAIMED = 2;
 
-  /** The version of the commands that has introduced {@link Delete}. */
-  static final int DELETE_VERSION = 1;
-
   /** The version of the commands that has introduced {@link ClaimTable.Claim}. */
   static final int CLAIM_VERSION = 2;
 
-  /** The version of a snapshot without claims, which nodes that lack them can read. */
+  /** The version of a snapshot without claims. */
   private static final int PLAIN_SNAPSHOT_VERSION = 1;
 
   private static final int SNAPSHOT_VERSION = 2;

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests which messages are combined, and for which peers. */
+/** Tests which messages are combined. */
 final class HeartbeatCoalescerTest {
 
   private static final PeerId FIRST = new PeerId(new NodeId("first"), 1);
@@ -32,8 +32,6 @@ final class HeartbeatCoalescerTest {
 
   @Test
   void eachPeerGetsOneMessageWithTheLatestHeartbeatOfEachShard() {
-    coalescer.addCapable(FIRST);
-    coalescer.addCapable(SECOND);
     coalescer.send(FIRST, heartbeat(0, 1, true));
     coalescer.send(SECOND, heartbeat(0, 2, true));
     coalescer.send(FIRST, heartbeat(1, 1, true));
@@ -53,20 +51,8 @@ final class HeartbeatCoalescerTest {
 
   @Test
   void messageThatIsNotIdleDoesNotWait() {
-    coalescer.addCapable(FIRST);
-
     coalescer.send(FIRST, heartbeat(0, 1, false));
 
     assertThat(sent).containsExactly(new Sent(FIRST, heartbeat(0, 1, false)));
-  }
-
-  @Test
-  void nodeThatRestartedMayBeOfAnEarlierReleaseAndGetsSingleHeartbeats() {
-    coalescer.addCapable(FIRST);
-    var restarted = new PeerId(FIRST.id(), 3);
-
-    coalescer.send(restarted, heartbeat(0, 1, true));
-
-    assertThat(sent).containsExactly(new Sent(restarted, heartbeat(0, 1, true)));
   }
 }

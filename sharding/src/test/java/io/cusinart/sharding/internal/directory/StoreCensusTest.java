@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +19,7 @@ final class StoreCensusTest {
 
   private final Map<PeerId, TableState> states = new HashMap<>();
 
-  private ShardTable addStore(long bytes, @Nullable Founding founding) {
+  private ShardTable addStore(long bytes, Founding founding) {
     long member = states.size() + 1L;
     var store = new ShardTable(member, 1, 1, List.of(new ShardTable.Member(member, "n" + member)));
     var report =
@@ -71,11 +70,6 @@ final class StoreCensusTest {
   @Test
   void emptyOriginalDoesNotPrevail() {
     assertStays(addStore(9, new Founding(1_000, true)), addStore(0, new Founding(1, false)));
-  }
-
-  @Test
-  void sizeDecidesBesideAnEarlierRelease() {
-    assertStays(addStore(9, new Founding(1_000, true)), addStore(5, null));
   }
 
   @Test

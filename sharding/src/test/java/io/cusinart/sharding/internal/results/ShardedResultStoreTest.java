@@ -175,25 +175,6 @@ final class ShardedResultStoreTest {
   }
 
   @Test
-  void keysAreClaimedOnlyAfterTheLastNodeWasUpgraded() {
-    var cluster = new SimulatedCluster(3, 1);
-    ResultStore store = open(cluster.node(1).services());
-    var _ = open(cluster.node(2).services());
-    var _ =
-        RaftShards.openNamed(
-            cluster.node(3).services(), "results", ShardedResultStore.LAYOUT, ResultTable::new, 1);
-    cluster.advance(Duration.ofSeconds(5));
-    assertThat(claim(cluster, store, FIRST)).isNull();
-
-    cluster.node(3).kill();
-    ResultStore upgraded = open(cluster.node(3).start());
-    cluster.advance(Duration.ofSeconds(15));
-
-    assertThat(claim(cluster, store, SECOND)).isEqualTo(SECOND);
-    assertThat(claim(cluster, upgraded, FIRST)).isEqualTo(SECOND);
-  }
-
-  @Test
   void claimOutlastsItsLeaderAndItsReleaseOutlastsAPartition() {
     var cluster = new SimulatedCluster(3, 1);
     List<ResultStore> stores = openAll(cluster);
@@ -214,27 +195,25 @@ final class ShardedResultStoreTest {
   }
 
   @Test
-  void resultsAreDeletedOnlyAfterTheLastNodeWasUpgraded() {
+  void storeAtVersionZeroTakesClaimsAndDeletionsAlthoughANodeNeverReturns() {
     var cluster = new SimulatedCluster(3, 1);
-    ResultStore store = open(cluster.node(1).services());
-    var _ = open(cluster.node(2).services());
-    var _ =
-        RaftShards.openNamed(
-            cluster.node(3).services(), "results", ShardedResultStore.LAYOUT, ResultTable::new, 0);
+    for (SimulatedNode each : cluster.nodes()) {
+      var _ =
+          RaftShards.openNamed(
+              each.services(), "results", ShardedResultStore.LAYOUT, ResultTable::new, 0);
+    }
     cluster.advance(Duration.ofSeconds(5));
+    cluster.nodes().forEach(SimulatedNode::kill);
+    ResultStore other = open(cluster.node(2).start());
+    ResultStore store = open(cluster.node(1).start());
+
+    assertThat(claim(cluster, store, FIRST)).isEqualTo(FIRST);
+    assertThat(claim(cluster, other, SECOND)).isEqualTo(FIRST);
     for (int i = 0; i < 40; i++) {
       var _ = cluster.await(store.putIfAbsent(i % 2 + "/" + i, new byte[1], DAY));
     }
-    assertThatThrownBy(() -> cluster.await(store.deleteByPrefix("0/")))
-        .hasCauseInstanceOf(RuntimeFailure.Unavailable.class)
-        .hasMessageContaining("upgraded");
-
-    cluster.node(3).kill();
-    ResultStore upgraded = open(cluster.node(3).start());
-    cluster.advance(Duration.ofSeconds(15));
-
     assertThat(cluster.await(store.deleteByPrefix("0/"))).isEqualTo(20);
-    assertThat(cluster.await(upgraded.find("0/0"))).isEmpty();
-    assertThat(cluster.await(upgraded.deleteByPrefix(""))).isEqualTo(20);
+    assertThat(cluster.await(other.find("0/0"))).isEmpty();
+    assertThat(cluster.await(other.deleteByPrefix(""))).isEqualTo(20);
   }
 }
