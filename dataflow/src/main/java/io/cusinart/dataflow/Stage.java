@@ -6,7 +6,6 @@ import io.cusinart.api.NamedComputation;
 import io.cusinart.api.Parts;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.ComputationCopier;
-import io.cusinart.api.internal.ComputationCopier.Lease;
 import io.cusinart.api.internal.Concatenation;
 import io.cusinart.api.internal.Partitioned;
 import io.cusinart.api.internal.Recomputable;
@@ -48,12 +47,9 @@ record Stage<R>(
     return copyOf(this, copy -> CaptureWarning.check((Stage<?>) copy, partition), task);
   }
 
-  /** A copy may outlive its lease, because no other partition gets it. */
   @SuppressWarnings("unchecked") // A copy has the class of the original.
   private static <T> T copyOf(T value, Consumer<Object> onFullCopy, TaskContext task) {
-    try (Lease lease = task.service(ComputationCopier.class).lease(value, onFullCopy)) {
-      return (T) lease.instance();
-    }
+    return (T) task.service(ComputationCopier.class).unusedCopyOf(value, onFullCopy);
   }
 
   private R compute(Partition partition, TaskContext task) throws Exception {

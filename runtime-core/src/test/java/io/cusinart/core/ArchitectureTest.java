@@ -161,7 +161,7 @@ final class ArchitectureTest {
         .haveNameMatching(
             "io\\.cusinart\\.core\\.(health\\.(NodeHealth|HealthRules|CheckState)|probes\\.HealthPages"
                 + "|internal\\.monitoring\\.(SwimDetector|MonitoredMember|MonitoringRing|LocalHealth)"
-                + "|events\\.(MembershipDiff|HealthIssueDiff)|membership\\.MemberRoles|execution\\.(TaskQueue|NestedQueue|TaskSlots|MemoryLedger|PoolAdmission|PredictionAccuracy"
+                + "|events\\.(MembershipDiff|HealthIssueDiff)|membership\\.(MemberRoles|ProtocolPolicy|Release14)|execution\\.(TaskQueue|NestedQueue|TaskSlots|MemoryLedger|PoolAdmission|PredictionAccuracy"
                 + "|ProgramQueues|ThreadShares|StuckLimit|PoolGrowth|CpuSamples)"
                 + "|serialization\\.ClassPolicy)(\\$.*)?")
         .should(PureCode.bePure())

@@ -8,9 +8,9 @@ import java.util.Objects;
 import java.util.WeakHashMap;
 
 /**
- * The lines at which attempts were when they timed out. The records of outcomes and receipts cannot
- * get another component, so each line is kept here as long as its attempt is reachable.
- * Thread-safe.
+ * The lines at which attempts were when they timed out. Each is kept as long as its attempt is
+ * reachable. It is no component of the receipt, because a stored result that contains a receipt can
+ * be read only with the same declaration. Thread-safe.
  */
 public final class TimeoutPlaces {
 

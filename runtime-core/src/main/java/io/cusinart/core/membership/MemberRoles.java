@@ -29,27 +29,6 @@ public final class MemberRoles {
   /** Role of workers that grant leases to thin clients, which needs channels. */
   public static final String LEASES = "cusinart-leases";
 
-  /** Role of workers whose channels for tasks outlast a connection, unlike earlier releases. */
-  public static final String RESUMPTION = "cusinart-resumption";
-
-  /** Role of workers that can keep the elements of a batch independent, unlike earlier releases. */
-  public static final String INDEPENDENT_ELEMENTS = "cusinart-independent-elements";
-
-  /** Role of members that can store the times of shared results in UTC. */
-  public static final String UTC_RESULTS = "cusinart-utc-results";
-
-  /** Role of members that know isolated tasks, whose headers earlier releases ignore. */
-  public static final String ISOLATION = "cusinart-isolation";
-
-  /** Role of members that know the header with the job and the input of a task. */
-  public static final String JOB_INPUTS = "cusinart-job-inputs";
-
-  /** Role of members that can decode a copy of a computation from a shared value for each task. */
-  public static final String SHARED_COMPUTATIONS = "cusinart-shared-computations";
-
-  /** Role of members that support the second version of replicated state. */
-  public static final String STATE_2 = "cusinart-state-2";
-
   private static final String NAME = "cusinart-name-";
   private static final String LABEL = "cusinart-label-";
   private static final String PORT = "cusinart-port-";

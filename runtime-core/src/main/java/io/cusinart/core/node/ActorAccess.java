@@ -38,11 +38,6 @@ public interface ActorAccess {
     return true;
   }
 
-  /** Returns whether an incarnation is known and has announced a member role. */
-  default boolean hasRole(long incarnation, String role) {
-    return false;
-  }
-
   /** Keeps the node from being ready until a step of its start has ended in any way. */
   default void delayReadiness(CompletionStage<?> step) {}
 

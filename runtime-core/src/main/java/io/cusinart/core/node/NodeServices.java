@@ -343,11 +343,6 @@ public final class NodeServices implements KernelServices, ActorAccess {
     return current.get() instanceof MemberIncarnation;
   }
 
-  @Override
-  public boolean hasRole(long incarnation, String role) {
-    return rejoinState.nodes().hasRole(incarnation, role);
-  }
-
   /** Returns the operations that self-healing needs. */
   public NodeControl control() {
     return new RunningNodeControl(rejoinState, current, shutdown);

@@ -327,7 +327,7 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
         .negotiateWith(
             peer,
             address,
-            opening.magic(),
+            StreamOpening.MAGIC,
             opening.toBytes(),
             stream -> {
               stream.peerIdentity().ifPresent(identity -> identities.put(peer, identity));

@@ -7,7 +7,6 @@ import io.cusinart.core.services.ProtobufWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.nio.ByteBuffer;
 import java.util.Map;
 
 /**
@@ -19,12 +18,12 @@ import java.util.Map;
  */
 record StreamOpening(long to, PeerId from, String protocol) {
 
-  /** Magic of the streams of all protocols, except the {@link #FORMER} ones. */
+  /** Magic of the streams of all protocols. */
   static final int MAGIC = 'P';
 
   /**
-   * Magics of protocols that existed before they had names. Their streams open with the receiver's
-   * incarnation only, so that nodes of both versions can talk to each other.
+   * The further magics with which release 14 opens the streams of some protocols. Such a stream
+   * begins with the receiver's incarnation only.
    */
   static final Map<String, Integer> FORMER = Map.of("state", (int) 'R');
 
@@ -36,18 +35,11 @@ record StreamOpening(long to, PeerId from, String protocol) {
   private static final int NAME = 3;
   private static final int PROTOCOL = 4;
 
-  int magic() {
-    return FORMER.getOrDefault(protocol, MAGIC);
-  }
-
   boolean isFormer() {
     return FORMER.containsKey(protocol);
   }
 
   byte[] toBytes() {
-    if (isFormer()) {
-      return ByteBuffer.allocate(Long.BYTES).putLong(to).array();
-    }
     ByteBuf target = Unpooled.buffer();
     new ProtobufWriter(target)
         .fixed(TO, to)

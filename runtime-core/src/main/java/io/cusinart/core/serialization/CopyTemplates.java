@@ -34,7 +34,7 @@ final class CopyTemplates {
   private static final Set<Class<?>> PLAIN_COLLECTIONS =
       Set.of(ArrayList.class, HashMap.class, HashSet.class, LinkedHashSet.class);
 
-  /** How much of a value its copies share. */
+  /** The objects of a value that its copies have in common, because they are immutable. */
   enum Sharing {
     NOTHING,
     PARTS,
