@@ -6,10 +6,8 @@ import io.cusinart.api.Delivery;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
-import io.cusinart.api.Target;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Function;
 
 /**
  * The engine and the options that a dataset passes on to those that are derived from it. Immutable.
@@ -24,14 +22,10 @@ record DatasetContext(
     boolean isolated) {
 
   static DatasetContext of(ExecutionEngine engine) {
-    return probing(engine, new CapacityProbe(requireNonNull(engine, "engine")));
+    return of(engine, new CapacityProbe(requireNonNull(engine, "engine")));
   }
 
-  static DatasetContext of(ExecutionEngine engine, Function<Target, ClusterCapacity> capacity) {
-    return probing(engine, capacity::apply);
-  }
-
-  private static DatasetContext probing(ExecutionEngine engine, WorkerProbe probe) {
+  static DatasetContext of(ExecutionEngine engine, WorkerProbe probe) {
     return new DatasetContext(engine, probe, OptionalInt.empty(), Optional.empty(), false);
   }
 

@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each mapper ends its output with an entry whose key is a summary of them. All summaries go to
  * the first reducer, which thus knows the types of all keys, wherever these have gone. A summary is
- * an array: it is no valid key and equals no other, so a reducer that does not know summaries
- * matches it with nothing.
+ * an array, which is no valid key and equals no other.
  */
 final class KeyTypes {
 

@@ -61,6 +61,7 @@ final class Steps {
     }
   }
 
+  /** Only programs of release 14 send this, if no worker has answered their probe. */
   record KeyOf<K>() implements Mapper<Map.Entry<K, ?>, K> {
     @Override
     public K apply(Map.Entry<K, ?> entry) {
@@ -125,8 +126,7 @@ final class Steps {
 
   /**
    * Returns the step that pairs the elements of a join with their keys, and appends a summary of
-   * the {@link KeyTypes}. It has no class of its own, so that workers that know no summaries can
-   * run it too.
+   * the {@link KeyTypes}.
    */
   static <T, K> PartitionFunction<T, Stream<Map.Entry<K, T>>> joinKeying(
       Mapper<? super T, ? extends K> key) {
@@ -201,11 +201,9 @@ final class Steps {
               (table, next) -> flush(table, next::push)));
     }
 
-    /** Without a budget, the output must be the same as on a worker that cannot spill. */
     private boolean isFull(KeyTable.Combined<K, V> table) {
       int keys = table.entries.size();
-      return keys >= MAX_COMBINED_KEYS
-          || (keys == MAX_KEYS_IN_RUNS && budget != Workspace.UNLIMITED && table.hasOnlyRuns());
+      return keys >= MAX_COMBINED_KEYS || (keys == MAX_KEYS_IN_RUNS && table.hasOnlyRuns());
     }
 
     private void flush(KeyTable.Combined<K, V> table, Consumer<Map.Entry<K, V>> next) {

@@ -11,7 +11,7 @@ import io.cusinart.api.internal.TemporaryParts;
  */
 record Workspace(TaskContext task, long budget) {
 
-  /** The budget of programs whose version does not spill. */
+  /** The budget of a table that cannot spill, and of a plan that is not yet fitted to a cluster. */
   static final long UNLIMITED = Long.MAX_VALUE;
 
   private static final int MIN_BLOCK_BYTES = 8 * 1_024;

@@ -12,7 +12,6 @@ import io.cusinart.testkit.junit.ClusterExtension;
 import io.cusinart.testkit.junit.LocalClusterExtension;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -159,31 +158,6 @@ final class OperationsTest {
     }
     assertThat(reached.count()).isEqualTo(11);
     reached.close();
-  }
-
-  @Test
-  void aClusterThatCannotSpillGetsTheReadersThatItKnows() {
-    var context = DatasetContext.of(engine, _ -> ClusterCapacity.LEGACY);
-    Dataset<Integer> numbers =
-        new Dataset<>(context, Plan.ofCollection(List.of(1, 2, 3), 2, CallSite.current()));
-
-    assertThat(
-            numbers
-                .reduceByKey(x -> x % 2, x -> x, Integer::sum)
-                .join(
-                    numbers.groupBy(x -> x % 2),
-                    Map.Entry::getKey,
-                    Map.Entry::getKey,
-                    (sum, group) -> group.getValue() + "=" + sum.getValue())
-                .toList())
-        .containsExactlyInAnyOrder("[1, 3]=4", "[2]=2");
-    Plan grouped = (Plan) assertThat(numbers.groupBy(x -> x % 2)).extracting("plan").actual();
-    assertThat(grouped.reader()).isInstanceOf(ShuffleReader.class);
-    assertThat(grouped.fittedTo(ClusterCapacity.LEGACY).reader())
-        .isNotInstanceOf(ShuffleReader.class);
-    assertThatThrownBy(numbers.distinct()::count)
-        .hasMessageStartingWith("no worker can run distinct");
-    assertThatThrownBy(numbers.union(numbers)::count).hasMessageContaining("upgrade the workers");
   }
 
   @Test

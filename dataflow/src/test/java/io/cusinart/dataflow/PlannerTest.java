@@ -38,7 +38,7 @@ final class PlannerTest {
   }
 
   private static Optional<Merge> lastMergeOf(Plan plan, int threads) {
-    var planner = new Planner(plan, HIDDEN, threads, () -> true);
+    var planner = new Planner(plan, HIDDEN, threads);
     return planner.mergeOf(planner.shuffles().getLast());
   }
 
@@ -69,8 +69,8 @@ final class PlannerTest {
   }
 
   /** Returns the mappers and reducers of each shuffle. */
-  private static List<String> tasksOf(Plan plan, int threads, boolean canPack) {
-    var planner = new Planner(plan, HIDDEN, threads, () -> canPack);
+  private static List<String> tasksOf(Plan plan, int threads) {
+    var planner = new Planner(plan, HIDDEN, threads);
     var tasks = new ArrayList<String>();
     for (Shuffle each : planner.shuffles()) {
       Layout layout =
@@ -85,33 +85,30 @@ final class PlannerTest {
   void onlyHiddenPartitionsAreTuned() {
     Plan small = files(32, 3, 1);
 
-    assertThat(tasksOf(join(small, small), 4, true)).containsExactly("64x32");
-    assertThat(tasksOf(join(small, seen(small)), 40, true)).containsExactly("128x40");
-    assertThat(tasksOf(seen(after(after(small).distinct()).distinct()), 200, true))
+    assertThat(tasksOf(join(small, small), 4)).containsExactly("64x32");
+    assertThat(tasksOf(join(small, seen(small)), 40)).containsExactly("128x40");
+    assertThat(tasksOf(seen(after(after(small).distinct()).distinct()), 200))
         .containsExactly("32x200", "200x96");
   }
 
   @Test
-  void mappersArePackedOnlyIfTheShuffleIsTooWideAndTheWorkersCan() {
+  void mappersArePackedOnlyIfTheShuffleIsTooWide() {
     Plan many = seen(files(32, 313, 1));
 
-    assertThat(tasksOf(seen(after(seen(files(61, 16, 1))).distinct()), 4, true))
+    assertThat(tasksOf(seen(after(seen(files(61, 16, 1))).distinct()), 4))
         .containsExactly("976x256");
-    assertThat(tasksOf(seen(after(many).distinct()), 4, true)).containsExactly("32x32");
-    assertThat(tasksOf(after(many).repartition(200), 4, true)).containsExactly("32x200");
-    assertThat(tasksOf(after(many).distinct(), 4, false)).containsExactly("10016x24");
-    assertThat(tasksOf(after(listed(5_000)).distinct(), 1_000, true)).containsExactly("5000x50");
+    assertThat(tasksOf(seen(after(many).distinct()), 4)).containsExactly("32x32");
+    assertThat(tasksOf(after(many).repartition(200), 4)).containsExactly("32x200");
+    assertThat(tasksOf(after(listed(5_000)).distinct(), 1_000)).containsExactly("5000x50");
   }
 
   @Test
   void aCollectionGetsReducersForItsElementsUnlessTheyMayMultiply() {
-    assertThat(tasksOf(twoShuffles(collection(20_000)), 1_024, true))
-        .containsExactly("8x78", "78x78");
-    assertThat(tasksOf(twoShuffles(collection(1)), 64, true)).containsExactly("8x64", "64x64");
-    assertThat(tasksOf(after(collection(300_000)).distinct(), 1_024, true))
-        .containsExactly("8x1024");
+    assertThat(tasksOf(twoShuffles(collection(20_000)), 1_024)).containsExactly("8x78", "78x78");
+    assertThat(tasksOf(twoShuffles(collection(1)), 64)).containsExactly("8x64", "64x64");
+    assertThat(tasksOf(after(collection(300_000)).distinct(), 1_024)).containsExactly("8x1024");
     for (Plan unknown : List.of(expanded(collection(1)), seen(collection(1)), listed(8))) {
-      assertThat(tasksOf(after(unknown).distinct(), 6_400, true)).containsExactly("8x6400");
+      assertThat(tasksOf(after(unknown).distinct(), 6_400)).containsExactly("8x6400");
     }
   }
 
@@ -142,7 +139,7 @@ final class PlannerTest {
 
   @Test
   void aSourceThatIsReadLaterIsNoticed() {
-    var planner = new Planner(join(twoShuffles(listed(8)), listed(8)), HIDDEN, 1_024, () -> true);
+    var planner = new Planner(join(twoShuffles(listed(8)), listed(8)), HIDDEN, 1_024);
 
     assertThat(planner.shuffles().stream().map(planner::hasSourcesAfter))
         .containsExactly(true, true, false);
@@ -150,7 +147,7 @@ final class PlannerTest {
 
   @Test
   void tuningLeavesRoomForARequestedNumber() {
-    assertThat(tasksOf(after(after(listed(1)).distinct()).repartition(50_000), 64, true))
+    assertThat(tasksOf(after(after(listed(1)).distinct()).repartition(50_000), 64))
         .containsExactly("1x5", "5x50000");
   }
 
@@ -161,13 +158,13 @@ final class PlannerTest {
       labels = after(union(join(listed(4), labels), labels)).distinct();
     }
 
-    assertThat(tasksOf(labels, 6, true)).hasSize(64).allMatch(each -> each.endsWith("x6"));
+    assertThat(tasksOf(labels, 6)).hasSize(64).allMatch(each -> each.endsWith("x6"));
   }
 
   @Test
   void anUndividedTableGetsTheDefaultTimeoutsOfItsPieces() {
     Plan table = files(3, 1, 3);
-    var planner = new Planner(table, VISIBLE, 1, () -> true);
+    var planner = new Planner(table, VISIBLE, 1);
     Options chosen = Options.DEFAULT.withTimeout(Duration.ofSeconds(9));
 
     assertThat(planner.layoutOf(table, VISIBLE).withTimeForPieces(Options.DEFAULT).timeout())
@@ -187,10 +184,7 @@ final class PlannerTest {
         Plan plan = derive(plans, random);
         plans.add(plan);
         for (int threads : List.of(1, 7, 2_000)) {
-          assertThat(
-                  new Planner(plan, VISIBLE, threads, () -> true)
-                      .layoutOf(plan, VISIBLE)
-                      .partitions())
+          assertThat(new Planner(plan, VISIBLE, threads).layoutOf(plan, VISIBLE).partitions())
               .isEqualTo(plan.input().declared().partitions());
         }
       }
