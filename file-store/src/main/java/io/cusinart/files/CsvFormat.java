@@ -26,7 +26,7 @@ public final class CsvFormat {
     return dialect;
   }
 
-  private CsvFormat with(CsvOptions options) {
+  CsvFormat with(CsvOptions options) {
     return new CsvFormat(dialect.withOptions(options));
   }
 

@@ -7,7 +7,7 @@ import java.nio.charset.Charset;
 import java.util.Optional;
 
 /**
- * The form of a CSV table. {@link CsvFormat} has these options and more. Immutable.
+ * A part of each {@link CsvFormat}. Its name and components are sent and stored with it. Immutable.
  *
  * @param charsetName the charset of a table without a byte order mark
  * @param separator the character between fields. If empty, it is the one of comma, semicolon, tab

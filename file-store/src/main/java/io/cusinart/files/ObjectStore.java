@@ -2,7 +2,6 @@ package io.cusinart.files;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.files.internal.objects.ContentStream;
-import io.cusinart.files.internal.text.CsvDialect;
 import io.cusinart.files.internal.text.ObjectRanges;
 import io.cusinart.files.internal.text.SplitSelection;
 import io.cusinart.files.internal.text.SplitText;
@@ -148,12 +147,7 @@ public interface ObjectStore {
 
   /** Returns the records of a CSV table with {@link CsvFormat#DEFAULT}. */
   default Stream<CsvRecord> records(Split split) {
-    return records(split, CsvOptions.DEFAULT);
-  }
-
-  /** Returns the records of a CSV table as with a {@link CsvFormat} that has these options. */
-  default Stream<CsvRecord> records(Split split, CsvOptions options) {
-    return SplitText.of(this, split).records(CsvDialect.of(options));
+    return records(split, CsvFormat.DEFAULT);
   }
 
   /**

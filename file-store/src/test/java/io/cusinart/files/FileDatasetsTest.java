@@ -337,7 +337,7 @@ final class FileDatasetsTest {
 
       var read =
           FileDatasets.records(
-              engine, store.splits("tables", "random/"), CsvOptions.DEFAULT.withoutHeader());
+              engine, store.splits("tables", "random/"), CsvFormat.DEFAULT.withoutHeader());
       assertThat(read.map(CsvRecord::fields).toList()).isEqualTo(rows);
     }
   }
@@ -428,19 +428,6 @@ final class FileDatasetsTest {
     for (int run = 0; run < 2; run++) {
       assertThat(FileDatasets.write(typo, "texts", "none/")).containsExactly("none/part-00000");
     }
-  }
-
-  @Test
-  void theTasksOfAProgramOfAnEarlierVersionStillWriteParts() {
-    FileDatasets.write(numbers(3), "texts", "earlier/");
-
-    numbers(2)
-        .mapPartitions(new PartWriter<>("texts", "earlier/", new PartFormat.Lines()))
-        .withShufflePartitions(1)
-        .groupBy(new PartWriter.SameGroup())
-        .collectPartitions(new PartWriter.Cleanup("texts", "earlier/"));
-
-    assertThat(linesOf("texts", "earlier/")).containsExactly("0", "1");
   }
 
   @Test

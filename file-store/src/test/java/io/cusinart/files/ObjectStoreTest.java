@@ -82,10 +82,10 @@ final class ObjectStoreTest extends ClientOfTwoNodes {
     byte[] table = "id,note\n1,\"a\nb\"\n".getBytes(UTF_8);
     store.put(B, "tables/a.csv", table);
     List<Split> splits = store.splits(B, SplitOptions.ofGlob("tables/*.csv"));
-    CsvOptions options = CsvOptions.DEFAULT.withSeparator(',');
+    CsvFormat format = CsvFormat.DEFAULT.withSeparator(',');
     DistributedComputation<Split, List<CsvRecord>> read =
         (split, task) -> {
-          try (var records = task.service(ObjectStore.class).records(split, options)) {
+          try (var records = task.service(ObjectStore.class).records(split, format)) {
             return records.toList();
           }
         };

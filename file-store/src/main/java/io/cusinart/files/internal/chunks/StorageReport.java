@@ -1,7 +1,6 @@
 package io.cusinart.files.internal.chunks;
 
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param leaseMillis the configured lease, which clients follow
  * @param leaving whether the node hands over its chunks before it is removed
  * @param findings the result of its latest check of its copies
- * @param shortage the reason why no space is left for chunks; empty if there is space, and null
- *     from a node of a version that does not report it
- * @param readsPacks whether the node's version knows the packed inputs of datasets
+ * @param shortage the reason why no space is left for chunks; empty if there is space
+ * @param readsPacks always true, because a node of release 14 would otherwise stop packing the
+ *     inputs of datasets
  */
 public record StorageReport(
     long freeBytes,
@@ -24,7 +23,7 @@ public record StorageReport(
     long leaseMillis,
     boolean leaving,
     Findings findings,
-    @Nullable String shortage,
+    String shortage,
     boolean readsPacks) {
 
   /** Creates a report without a reason for a lack of space. */
@@ -35,7 +34,7 @@ public record StorageReport(
       long leaseMillis,
       boolean leaving,
       Findings findings) {
-    this(freeBytes, directoryBytes, directoryLimit, leaseMillis, leaving, findings, null, false);
+    this(freeBytes, directoryBytes, directoryLimit, leaseMillis, leaving, findings, "", true);
   }
 
   /**
@@ -76,10 +75,5 @@ public record StorageReport(
   /** Returns whether the directory has reached this node's limit. */
   public boolean isDirectoryFull() {
     return directoryBytes >= directoryLimit;
-  }
-
-  /** Returns the reason why no space is left for chunks; empty if none is reported. */
-  public String describeShortage() {
-    return Objects.requireNonNullElse(shortage, "");
   }
 }

@@ -107,9 +107,5 @@ public sealed interface DirectoryCommand {
    */
   @WireTag(16)
   record ReplaceParts(String bucket, String prefix, long upload, int count, long wallMillis)
-      implements DirectoryCommand {
-
-    /** The version of the commands that has added this one. */
-    public static final int VERSION = 2;
-  }
+      implements DirectoryCommand {}
 }

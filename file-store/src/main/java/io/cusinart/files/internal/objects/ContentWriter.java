@@ -177,7 +177,7 @@ public final class ContentWriter extends OutputStream {
   }
 
   private static String describeFullDisk(StorageNode node) {
-    String shortage = node.report().describeShortage();
+    String shortage = node.report().shortage();
     return "the disk of %s is full%s"
         .formatted(node.name(), shortage.isEmpty() ? "" : " (" + shortage + ")");
   }

@@ -19,7 +19,7 @@ public record LeasedSpace(Map<String, Long> bytesByNode) {
   /** No such data, or no knowledge of it. */
   public static final LeasedSpace NONE = new LeasedSpace(Map.of());
 
-  /** Asks the directory. Returns {@link #NONE} if it is unavailable or of an earlier version. */
+  /** Asks the directory. Returns {@link #NONE} if it is unavailable. */
   public static LeasedSpace read(DirectoryClient directory) {
     try {
       return new LeasedSpace(

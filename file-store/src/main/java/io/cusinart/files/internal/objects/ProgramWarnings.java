@@ -80,7 +80,7 @@ final class ProgramWarnings implements AutoCloseable {
               .map(reply -> Stages.join(reply.handle((_, failure) -> failure == null)))
               .orElse(false);
       if (!delivered) {
-        // A program of an earlier release gets this line as the output of its task.
+        // The program may still get this line as the output of its task.
         log(warning);
       }
     }

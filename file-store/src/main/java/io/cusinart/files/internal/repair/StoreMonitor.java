@@ -130,7 +130,7 @@ public final class StoreMonitor {
       return self.map(each ->
           "this node has no space for chunks (%s); %s"
               .formatted(
-                  each.report().describeShortage(),
+                  each.report().shortage(),
                   LeasedSpace.adviseOnFullDisk(leased.bytesOn(each.name()), "enlarge its disk")));
     }
     return latest

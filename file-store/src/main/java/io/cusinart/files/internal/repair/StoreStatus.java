@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state of the whole store, as {@code cusinart files status} shows it. Immutable.
@@ -36,8 +35,7 @@ public record StoreStatus(
    * A node that runs the store or holds chunks.
    *
    * @param state up, checking, full, leaving, suspected or down
-   * @param shortage the reason why the node has no space for chunks, or empty; null in the reply of
-   *     a version that does not report it
+   * @param shortage the reason why the node has no space for chunks, or empty
    * @param leasedBytes deleted or replaced data that the node keeps until its lease has ended
    */
   public record NodeLine(
@@ -47,7 +45,7 @@ public record StoreStatus(
       long freeBytes,
       long missing,
       long foreignFiles,
-      @Nullable String shortage,
+      String shortage,
       long leasedBytes) {}
 
   /** Combines the totals of all shards with the reports of the nodes. */
@@ -89,7 +87,7 @@ public record StoreStatus(
       if (each.name().equals(name)) {
         StorageReport.Findings found = each.report().findings();
         long free = each.report().freeBytes();
-        String shortage = each.report().describeShortage();
+        String shortage = each.report().shortage();
         return new NodeLine(
             name,
             stateOf(each),

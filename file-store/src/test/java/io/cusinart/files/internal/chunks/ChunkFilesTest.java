@@ -172,23 +172,14 @@ final class ChunkFilesTest {
           new ChunkProtocol.Answer(each, new byte[] {9}, "r"));
     }
     var findings = new StorageReport.Findings(true, 5, 6, List.of("b/k"));
-    var report = new StorageReport(1, 2, 3, 4, true, findings);
-    check("Exchange", StorageNodes.PROTOCOL.requests(), new StorageNodes.Exchange(List.of(report)));
-    var full = new StorageReport(0, 2, 3, 4, true, findings, "s", false);
-    check(
-        "Exchange.full",
-        StorageNodes.PROTOCOL.requests(),
-        new StorageNodes.Exchange(List.of(full)));
-    var packs = new StorageReport(1, 2, 3, 4, true, findings, "", true);
-    check(
-        "Exchange.packs",
-        StorageNodes.PROTOCOL.requests(),
-        new StorageNodes.Exchange(List.of(packs)));
-    var faulty = new StorageReport(1, 2, 3, 4, true, findings.withDiskFault("f"));
-    check(
-        "Exchange.fault",
-        StorageNodes.PROTOCOL.requests(),
-        new StorageNodes.Exchange(List.of(faulty)));
+    checkReport("Exchange.packs", new StorageReport(1, 2, 3, 4, true, findings));
+    checkReport(
+        "Exchange.fullAndFaulty",
+        new StorageReport(0, 2, 3, 4, true, findings.withDiskFault("f"), "s", true));
+  }
+
+  private void checkReport(String name, StorageReport report) {
+    check(name, StorageNodes.PROTOCOL.requests(), new StorageNodes.Exchange(List.of(report)));
   }
 
   private Stream<byte[]> samples(String prefix) {
