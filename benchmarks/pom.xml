@@ -10,7 +10,7 @@
   </parent>
   <artifactId>benchmarks</artifactId>
   <name>Cusinart Benchmarks</name>
-  <description>How fast the engine is, beside a bare echo.</description>
+  <description>Measures Cusinart, and compares it with other systems.</description>
 
   <properties>
     <pekko.modules.version>${pekko.command.version}</pekko.modules.version>
@@ -46,10 +46,6 @@
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
-      <artifactId>dashboard</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.cusinart</groupId>
       <artifactId>sharding</artifactId>
     </dependency>
     <dependency>
@@ -75,10 +71,6 @@
       <artifactId>peers-common</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.esotericsoftware</groupId>
-      <artifactId>kryo</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>
@@ -89,10 +81,6 @@
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -149,7 +137,6 @@
                     <include>io.cusinart:ddata-state</include>
                     <include>io.cusinart:chat-server</include>
                     <include>io.cusinart:file-store</include>
-                    <include>io.cusinart:dashboard</include>
                     <include>io.cusinart:sharding</include>
                     <include>io.cusinart:kvs-sample</include>
                     <include>io.cusinart:dataflow</include>
@@ -162,19 +149,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

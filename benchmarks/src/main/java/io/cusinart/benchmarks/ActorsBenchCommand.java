@@ -32,7 +32,7 @@ final class ActorsBenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    BenchPlan.checkRange("--turns", turns, 2, 200);
+    Arguments.checkRange("--turns", turns, 2, 200);
     var lines = new ArrayList<>(List.of("# bench actors --turns " + turns, ""));
     Machine.lines().forEach(each -> lines.add("* " + each));
     lines.addAll(List.of("* commit: " + ResultsFile.currentCommit(), ""));

@@ -50,9 +50,9 @@ final class ClientsBenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    BenchPlan.checkRange("--rounds", rounds, 1, 100);
-    BenchPlan.checkRange("--clients", clients, 1, 1_000);
-    BenchPlan.checkRange("--arrivals", arrivals, 1, 1_000);
+    Arguments.checkRange("--rounds", rounds, 1, 100);
+    Arguments.checkRange("--clients", clients, 1, 1_000);
+    Arguments.checkRange("--arrivals", arrivals, 1, 1_000);
     var lines =
         new ArrayList<>(
             List.of(

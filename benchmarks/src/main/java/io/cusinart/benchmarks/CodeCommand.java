@@ -54,8 +54,8 @@ final class CodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    BenchPlan.checkRange("--reloads", reloads, 1, 10_000);
-    BenchPlan.checkRange("--rounds", rounds, 1, 100);
+    Arguments.checkRange("--reloads", reloads, 1, 10_000);
+    Arguments.checkRange("--rounds", rounds, 1, 100);
     Optional<OtherBuild> other = Optional.ofNullable(against).map(OtherBuild::new);
     PrintWriter out = spec.commandLine().getOut();
     Machine.lines().forEach(out::println);

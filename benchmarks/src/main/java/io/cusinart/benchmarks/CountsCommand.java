@@ -53,7 +53,7 @@ final class CountsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    BenchPlan.checkRange("--methods", methods, 0, 10_000);
+    Arguments.checkRange("--methods", methods, 0, 10_000);
     Optional<OtherBuild> other = Optional.ofNullable(against).map(OtherBuild::new);
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();

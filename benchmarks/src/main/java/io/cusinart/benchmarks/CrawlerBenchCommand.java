@@ -36,8 +36,8 @@ final class CrawlerBenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    BenchPlan.checkRange("--pages", pages, 1, 200_000);
-    BenchPlan.checkRange("--rounds", rounds, 1, 100);
+    Arguments.checkRange("--pages", pages, 1, 200_000);
+    Arguments.checkRange("--rounds", rounds, 1, 100);
     String title = "# bench crawler --pages %s --rounds %s".formatted(pages, rounds);
     var lines = new ArrayList<>(List.of(title, ""));
     Machine.lines().forEach(each -> lines.add("* " + each));

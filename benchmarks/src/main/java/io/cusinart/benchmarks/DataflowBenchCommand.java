@@ -105,9 +105,9 @@ final class DataflowBenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    BenchPlan.checkRange("--size", percent, 1, 200);
-    BenchPlan.checkRange("--rounds", rounds, 1, 20);
-    BenchPlan.checkRange("--heap", heap, 128, 65_536);
+    Arguments.checkRange("--size", percent, 1, 200);
+    Arguments.checkRange("--rounds", rounds, 1, 20);
+    Arguments.checkRange("--heap", heap, 128, 65_536);
     List<String> names = select("--workloads", workloads, WORKLOADS);
     Set<DataflowSystem> systems = selectPeers();
     List<ScaleFactor> factors = scaleFactors();
@@ -194,7 +194,7 @@ final class DataflowBenchCommand implements Callable<Integer> {
             "--scale must be %s to %s but is %s".formatted(MIN_SCALE, MAX_SCALE, scale));
       }
       int count = counts.get(factors.size() % counts.size());
-      BenchPlan.checkRange("--passes", count, 1, 20);
+      Arguments.checkRange("--passes", count, 1, 20);
       factors.add(new ScaleFactor(scale.stripTrailingZeros(), count));
     }
     return factors;

@@ -50,8 +50,8 @@ final class OverloadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    BenchPlan.checkRange("--factor", factor, 1, 100);
-    BenchPlan.checkRange("--seconds", seconds, 1, 3_600);
+    Arguments.checkRange("--factor", factor, 1, 100);
+    Arguments.checkRange("--seconds", seconds, 1, 3_600);
     var jvmArgs = new ArrayList<>(List.of("-Xmx" + heap));
     jvmArgs.addAll(JVM_ARGS);
     PrintWriter out = spec.commandLine().getOut();

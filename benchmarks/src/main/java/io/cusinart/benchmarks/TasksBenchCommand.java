@@ -37,7 +37,7 @@ final class TasksBenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    BenchPlan.checkRange("--workers", workers, 1, 16);
+    Arguments.checkRange("--workers", workers, 1, 16);
     var setup = new PeersSetup(comparison.method(), workers, jvmArgs);
     return options.run(BenchmarkSuite.TASK_COST, List.of(), setup, spec);
   }

@@ -20,7 +20,7 @@ final class BenchCommandLineTest {
   @Test
   void benchHelpListsTheBenchmarks() {
     assertThat(run("--help")).isZero();
-    assertThat(out.toString()).contains("cusinart bench", "engine", "placement", "serialization");
+    assertThat(out.toString()).contains("cusinart bench", "counts", "jobs", "overload");
   }
 
   @Test
@@ -31,37 +31,9 @@ final class BenchCommandLineTest {
   }
 
   @Test
-  void killsThatLeaveNoMajorityAreRefused() {
-    assertThat(run("engine", "--nodes", "2")).isEqualTo(2);
-    assertThat(err.toString()).contains("--kills needs --nodes 3").contains("give --kills 0");
-  }
-
-  @Test
-  void aMeasurementOfZeroSecondsIsRefused() {
-    assertThat(run("engine", "--seconds", "0")).isEqualTo(2);
-    assertThat(err.toString()).contains("--seconds must be above 0");
-  }
-
-  @Test
-  void anUnknownColumnOfTheEngineBenchmarkIsRefused() {
-    assertThat(run("engine", "--only", "avian")).isEqualTo(2);
-    assertThat(err)
-        .hasToString(
-            "cusinart bench engine: --only must be channel, artery or echo but is [avian]\n");
-  }
-
-  @Test
-  void overloadAndPoisonOptionsOutOfRangeAreRefused() {
+  void anOverloadFactorOutOfRangeIsRefused() {
     assertThat(run("overload", "--factor", "0")).isEqualTo(2);
-    assertThat(run("poison", "--times", "101")).isEqualTo(2);
-    assertThat(run("poison", "--only", "HALT")).isEqualTo(2);
-    assertThat(err)
-        .hasToString(
-            """
-            cusinart bench overload: --factor must be 1 to 100 but is 0
-            cusinart bench poison: --times must be 1 to 100 but is 101
-            cusinart bench poison: --only must not be HALT, which takes two of three workers with it
-            """);
+    assertThat(err).hasToString("cusinart bench overload: --factor must be 1 to 100 but is 0\n");
   }
 
   @Test
@@ -119,56 +91,6 @@ final class BenchCommandLineTest {
             cusinart bench dataflow: --scale must be 0.005 to 100 but is 0
             cusinart bench dataflow: --passes must be one number, or one for each scale, but is [3, 1]
             """);
-  }
-
-  @Test
-  void placementOfZeroSecondsIsRefused() {
-    assertThat(run("placement", "--seconds", "0")).isEqualTo(2);
-    assertThat(err)
-        .hasToString("cusinart bench placement: --seconds must be 0.05 to 60 but is 0.0\n");
-  }
-
-  @Test
-  void serializationOptionsOutOfRangeAreRefused() {
-    assertThat(run("serialization", "--rounds", "0")).isEqualTo(2);
-    assertThat(run("serialization", "--iterations", "0")).isEqualTo(2);
-    assertThat(run("serialization", "--seconds", "NaN")).isEqualTo(2);
-    assertThat(err)
-        .hasToString(
-            """
-            cusinart bench serialization: --rounds must be 1 to 100 and --forks 0 to 100 but they are 0 and 1
-            cusinart bench serialization: --iterations must be 1 to 100 but is 0
-            cusinart bench serialization: --seconds must be 0.05 to 60 but is NaN
-            """);
-  }
-
-  @Test
-  void serializationPrintsARatioForEachValue() {
-    assertThat(
-            run(
-                "serialization",
-                "--rounds",
-                "1",
-                "--forks",
-                "0",
-                "--iterations",
-                "1",
-                "--seconds",
-                "0.05"))
-        .isZero();
-    assertThat(out.toString()).contains("guarded", "unguarded", "ratio");
-    assertThat(out.toString().lines())
-        .anySatisfy(line -> assertThat(line).matches("Ping +[0-9]+ +[0-9]+ +[0-9.]+ .*"))
-        .anySatisfy(line -> assertThat(line).matches("Order +[0-9]+ +[0-9]+ +[0-9.]+ .*"));
-  }
-
-  @Test
-  void placementPrintsALineForEachBenchmarkAndClusterSize() {
-    assertThat(run("placement", "--forks", "0", "--iterations", "1", "--seconds", "0.05")).isZero();
-    assertThat(out.toString().lines().filter(line -> line.startsWith("place ")))
-        .extracting(line -> line.replaceAll("^place +([0-9]+).*", "$1"))
-        .containsExactly("3", "10", "100");
-    assertThat(out.toString()).contains("ns/op", "bytes/op", "placeAfterObservation");
   }
 
   @Test

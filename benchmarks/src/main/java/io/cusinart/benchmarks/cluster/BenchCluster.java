@@ -4,7 +4,6 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
-import io.cusinart.benchmarks.measure.Column;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.testkit.process.FreePorts;
@@ -26,7 +25,6 @@ public final class BenchCluster implements AutoCloseable {
 
   private static final String CLIENT = "bench-client";
   private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
-  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
   private final ProcessGroup group = ProcessGroup.open();
   private final Map<String, Integer> ports = new TreeMap<>();
@@ -45,12 +43,10 @@ public final class BenchCluster implements AutoCloseable {
     this.certificates = certificates;
   }
 
-  /** Starts w1, which forms the cluster, and then all other workers at the same time. Blocks. */
-  public static BenchCluster start(Column subject, int workers, List<String> jvmArgs) {
-    Map<String, String> config = ClusterConfig.of(subject);
-    return subject == Column.TLS
-        ? start(config, workers, jvmArgs, TemporaryCertificates.create(workers, CLIENT))
-        : start(config, workers, jvmArgs);
+  /** Starts a cluster with default settings and new certificates. Blocks. */
+  public static BenchCluster startWithTls(int workers, List<String> jvmArgs) {
+    return start(
+        ClusterConfig.defaults(), workers, jvmArgs, TemporaryCertificates.create(workers, CLIENT));
   }
 
   /** Starts a cluster whose nodes have this configuration, the client included. Blocks. */
@@ -102,7 +98,7 @@ public final class BenchCluster implements AutoCloseable {
     return node.worker() && node.state() == NodeState.UP;
   }
 
-  /** Returns the names of all workers, dead ones included. */
+  /** Returns the names of all workers. */
   public List<String> names() {
     return List.copyOf(ports.keySet());
   }
@@ -133,14 +129,6 @@ public final class BenchCluster implements AutoCloseable {
         .toList();
   }
 
-  /** Returns a worker that is up, as the client sees it. */
-  public NodeInfo worker(String name) {
-    return client().nodes().available().stream()
-        .filter(node -> node.id().value().equals(name))
-        .findFirst()
-        .orElseThrow(() -> new MeasurementFailure("worker %s is not up".formatted(name)));
-  }
-
   /** Returns the addresses of the workers, as seeds for other clients. */
   public List<String> addresses() {
     return names().stream().map(this::address).toList();
@@ -149,43 +137,6 @@ public final class BenchCluster implements AutoCloseable {
   /** Returns the workers that are up, as the client sees them. */
   public List<NodeInfo> workers() {
     return client().nodes().available().stream().filter(BenchCluster::isUp).toList();
-  }
-
-  /** Returns true if the process of a worker is running. */
-  public boolean isAlive(NodeInfo worker) {
-    return process(worker.id().value()).alive();
-  }
-
-  /** Kills a worker with SIGKILL, without waiting for its end. */
-  public void kill(String name) {
-    process(name).kill();
-  }
-
-  /** Waits until the client no longer sees a killed worker. Blocks. */
-  public void awaitRemoval(NodeInfo killed) {
-    awaitNodes(
-        "the death of worker %s to be noticed".formatted(killed.id()),
-        nodes ->
-            nodes.stream()
-                .filter(BenchCluster::isUp)
-                .noneMatch(node -> node.incarnation() == killed.incarnation()));
-  }
-
-  /** Restarts a killed worker, and waits until the client sees its new incarnation. Blocks. */
-  public void restart(NodeInfo killed) {
-    String name = killed.id().value();
-    process(name).awaitExit(EXIT_TIMEOUT);
-    // The worker's own address is not among the seeds, because it would then form a second cluster
-    // if the others were slow.
-    launch(name, names().stream().filter(each -> !each.equals(name)).map(this::address).toList());
-    awaitLine(name);
-    awaitNodes(
-        "worker %s to be up again".formatted(name),
-        nodes ->
-            nodes.stream()
-                .filter(BenchCluster::isUp)
-                .filter(node -> node.incarnation() != killed.incarnation())
-                .anyMatch(node -> node.id().equals(killed.id())));
   }
 
   private void launch(String name, List<String> seeds) {

@@ -1,7 +1,6 @@
 package io.cusinart.benchmarks.cluster;
 
 import com.typesafe.config.ConfigFactory;
-import io.cusinart.benchmarks.measure.Column;
 import io.cusinart.core.settings.NodeSettings;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,14 +10,9 @@ public final class ClusterConfig {
 
   private ClusterConfig() {}
 
-  /** Returns the configuration for a column: the defaults, except for the route of the tasks. */
-  public static Map<String, String> of(Column subject) {
-    return new TreeMap<>(
-        Map.of(
-            "cusinart.cluster.name",
-            "bench",
-            "cusinart.transport.enabled",
-            subject == Column.ARTERY ? "off" : "on"));
+  /** Returns a modifiable configuration that only names the cluster. */
+  public static Map<String, String> defaults() {
+    return new TreeMap<>(Map.of("cusinart.cluster.name", "bench"));
   }
 
   /** Returns the settings of a node in this JVM. */

@@ -3,13 +3,11 @@ package io.cusinart.benchmarks.engine;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.Options;
-import io.cusinart.api.Outcome;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.load.OutcomeCounts;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
 /**
@@ -19,12 +17,6 @@ import java.util.function.IntFunction;
 final class ClosedLoopLoad<I, O> {
 
   private static final int TIMEOUT_SECONDS = 60;
-
-  /** Receives each outcome, on the thread that completes it; must not block. */
-  @FunctionalInterface
-  interface Listener<O> {
-    void onOutcome(Outcome<O> outcome);
-  }
 
   private final ExecutionEngine engine;
   private final DistributedComputation<I, O> computation;
@@ -49,17 +41,12 @@ final class ClosedLoopLoad<I, O> {
   /** Submits tasks for some time, and waits until all are completed. Blocks. */
   OutcomeCounts run(Duration length) throws InterruptedException {
     long endsNanos = System.nanoTime() + length.toNanos();
-    return run(() -> System.nanoTime() - endsNanos < 0, _ -> {});
-  }
-
-  /** Submits tasks while {@code more} returns true, and waits until all are completed. Blocks. */
-  OutcomeCounts run(BooleanSupplier more, Listener<O> listener) throws InterruptedException {
-    for (int i = 0; more.getAsBoolean(); i++) {
+    for (int i = 0; System.nanoTime() - endsNanos < 0; i++) {
       if (!free.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new MeasurementFailure(
             "none of %d tasks had an outcome in %d s".formatted(inFlight, TIMEOUT_SECONDS));
       }
-      submit(inputs.apply(i), listener);
+      submit(inputs.apply(i));
     }
     completedInTime = outcomes.completed();
     if (!free.tryAcquire(inFlight, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
@@ -68,14 +55,13 @@ final class ClosedLoopLoad<I, O> {
     return outcomes;
   }
 
-  private void submit(I input, Listener<O> listener) {
+  private void submit(I input) {
     var _ =
         engine
             .submit(computation, input, Options.DEFAULT)
             .outcome()
             .thenAccept(outcome -> {
               outcomes.add(outcome);
-              listener.onOutcome(outcome);
               free.release();
             });
   }

@@ -9,7 +9,6 @@ import io.cusinart.benchmarks.clients.ClientsReport;
 import io.cusinart.benchmarks.cluster.BenchCluster;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.load.OutcomeCounts;
-import io.cusinart.benchmarks.measure.Column;
 import io.cusinart.benchmarks.peers.BenchmarkedSystem;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.membership.ClusterMembership;
@@ -59,8 +58,7 @@ public final class ThinClientMeasurement {
   public static void run(
       int rounds, Duration length, int clients, int arrivals, ClientsReport report)
       throws InterruptedException {
-    try (var cluster =
-        BenchCluster.start(Column.TLS, WORKERS, BenchmarkedSystem.EMBEDDED.jvmArgs())) {
+    try (var cluster = BenchCluster.startWithTls(WORKERS, BenchmarkedSystem.EMBEDDED.jvmArgs())) {
       var measurement = new ThinClientMeasurement(cluster, arrivals, report);
       measurement.measureThroughput(rounds, length);
       measurement.measureManyClients(clients);

@@ -1,6 +1,5 @@
 /**
- * Measures the engine between processes: three workers, and this JVM as their client. Each load is
- * a closed loop, so it measures how fast results return, not how fast tasks can be sent.
+ * Loads of tasks for {@code bench clients} and {@code bench jobs}, on workers in other processes.
  */
 @NullMarked
 package io.cusinart.benchmarks.engine;

@@ -42,11 +42,6 @@ public final class Results<R extends Enum<R>, S extends Enum<S>> {
     return List.copyOf(notes);
   }
 
-  /** Returns true if there is a result for this column. */
-  public boolean hasResults(S subject) {
-    return cells.values().stream().anyMatch(each -> each.containsKey(subject));
-  }
-
   /** Returns the figures of all rounds that have one, in order. */
   public List<Double> figures(R row, S subject) {
     return cells(row, subject)

@@ -1,7 +1,4 @@
-/**
- * The results of the engine benchmarks and their formats. Each {@code Row} is a measured quantity,
- * each {@code Column} a measured system.
- */
+/** What all benchmarks share: their JVMs and turns, their results, and the formats of these. */
 @NullMarked
 package io.cusinart.benchmarks.measure;
 

@@ -4,14 +4,12 @@ import io.cusinart.benchmarks.cluster.BenchCluster;
 import io.cusinart.benchmarks.cluster.ClusterConfig;
 import io.cusinart.benchmarks.harness.CpuReading;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
-import io.cusinart.benchmarks.measure.Column;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -51,7 +49,7 @@ public record Overload(
    * @throws io.cusinart.testkit.process.ProcessFailure if the client did not survive
    */
   public Result run(Consumer<String> progress) {
-    var all = new TreeMap<>(ClusterConfig.of(Column.CHANNEL));
+    var all = ClusterConfig.defaults();
     all.putAll(config);
     progress.accept(String.format(Locale.ROOT, "starting workers, %d", WORKERS));
     try (BenchCluster cluster = BenchCluster.start(all, WORKERS, jvmArgs);

@@ -14,7 +14,6 @@ import io.cusinart.benchmarks.harness.PeerDriver;
 import io.cusinart.benchmarks.harness.SequenceChecker;
 import io.cusinart.benchmarks.harness.TaskKind;
 import io.cusinart.benchmarks.load.Burn;
-import io.cusinart.benchmarks.measure.Column;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
 import java.util.Collections;
@@ -66,7 +65,7 @@ public final class CusinartPeer implements Peer {
 
   /** Returns the settings of a node, with additional configuration. */
   static NodeSettings settings(MemberAddress address, Map<String, String> more) {
-    Map<String, String> config = ClusterConfig.of(Column.CHANNEL);
+    Map<String, String> config = ClusterConfig.defaults();
     config.putAll(more);
     return ClusterConfig.settings(config).withName(address.name()).withSeeds(address.addresses());
   }

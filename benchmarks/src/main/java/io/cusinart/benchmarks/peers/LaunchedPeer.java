@@ -3,7 +3,6 @@ package io.cusinart.benchmarks.peers;
 import io.cusinart.benchmarks.cluster.ClusterConfig;
 import io.cusinart.benchmarks.harness.MemberAddress;
 import io.cusinart.benchmarks.harness.PeerMain;
-import io.cusinart.benchmarks.measure.Column;
 import io.cusinart.benchmarks.measure.Launcher;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
@@ -28,7 +27,7 @@ final class LaunchedPeer {
             : submit(words);
     JavaCommand command = launcher.command(arguments).plusJvmArgs("-D" + PROPERTY + "=true");
     return command.plusJvmArgs(
-        ClusterConfig.of(Column.CHANNEL).entrySet().stream()
+        ClusterConfig.defaults().entrySet().stream()
             .map(each -> "-D" + each.getKey() + "=" + each.getValue())
             .toList());
   }

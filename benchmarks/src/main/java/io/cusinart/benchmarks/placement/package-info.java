@@ -1,4 +1,4 @@
-/** Measures the cost of a scheduling decision with JMH, by the size of the cluster. */
+/** Simulates a cluster around the real submitter, for {@code bench jobs --simulate} and tests. */
 @NullMarked
 package io.cusinart.benchmarks.placement;
 
