@@ -57,6 +57,7 @@
     <micrometer.version>1.18.0</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <picocli.version>4.7.7</picocli.version>
     <jfr-converter.version>4.5</jfr-converter.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -270,6 +271,11 @@
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -550,6 +556,7 @@
                     <exclude>com.fasterxml.jackson.dataformat:*:[,2.22.4)</exclude>
                     <exclude>com.github.luben:zstd-jni:[,1.5.7-14)</exclude>
                     <exclude>com.google.protobuf:protobuf-java:[,4.36.2)</exclude>
+                    <exclude>commons-io:commons-io:[,2.14.0)</exclude>
                     <exclude>io.grpc:*:[,1.85.1)</exclude>
                     <!-- Has a Netty of its own, which no floor sees. -->
                     <exclude>io.grpc:grpc-netty-shaded</exclude>

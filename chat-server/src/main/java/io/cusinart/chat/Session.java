@@ -154,11 +154,7 @@ final class Session extends AbstractMatchingBehavior<Session.Command> {
       if (lines.size() == 1) {
         warnedOfRateLimit = false;
       }
-      String line = lines.remove();
-      if (state == State.CHOOSING_NAME && WireText.isUtf16(line)) {
-        return disconnect("*** your text is UTF-16, this server reads UTF-8: convert it first");
-      }
-      if (endsSession(line)) {
+      if (endsSession(lines.remove())) {
         return leave();
       }
     }

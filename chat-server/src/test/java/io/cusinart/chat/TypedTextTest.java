@@ -171,19 +171,13 @@ final class TypedTextTest {
         "<walt>: end");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"\ufeffann\n", "ann\r\n", "\ufeff日本\n", "\ufeff1\n"})
-  void aFileInUtf16IsRefusedInOneLine(String text) {
-    for (Charset charset : new Charset[] {StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE}) {
-      try (Talker other = Talker.connect(server.port())) {
-        other.writeBytes(bytes(text, charset));
+  @Test
+  void aNameInUtf16IsRefused() {
+    user.writeBytes(bytes("\ufeffann\n", StandardCharsets.UTF_16BE));
 
-        other.reads(PROMPT, "*** your text is UTF-16, this server reads UTF-8: convert it first");
-        other.isCutOff();
-      } catch (IOException failed) {
-        throw new AssertionError(failed);
-      }
-    }
+    user.reads(
+        "this name is not UTF-8: set your terminal to UTF-8, use nc instead of telnet, or choose another",
+        PROMPT);
   }
 
   @Test

@@ -336,6 +336,17 @@ final class LogCommandTest extends CommandFixture {
   }
 
   @Test
+  void namesThatEndWithZerosAreRefusedAsLinesAndStoredUnchangedAsBinary() {
+    String names = ".\0./ab\0./note\0";
+    logs.create("names");
+
+    assertThat(log("produce --log names", names)).isOne();
+    assertThat(err).contains("zero byte", "--binary").hasLineCount(1);
+    assertThat(log("produce --log names --binary", names)).isZero();
+    assertThat(readAll("names")).singleElement().matches(each -> each.text().equals(names));
+  }
+
+  @Test
   void groupCommitsOnlyWhatWasPrinted() {
     CommitLog jobs = createWith("jobs", 100, "");
     assertThat(log("consume --log jobs --group g --follow --max 2")).isZero();

@@ -35,16 +35,6 @@ public final class WireText {
     return true;
   }
 
-  /**
-   * Returns true if the first line of a connection is UTF-16: it begins with a byte-order mark of
-   * UTF-16, or contains NUL, the other half of each ASCII character.
-   */
-  public static boolean isUtf16(String wire) {
-    return wire.startsWith("\u00ff\u00fe")
-        || wire.startsWith("\u00fe\u00ff")
-        || wire.indexOf(0) >= 0;
-  }
-
   /** Returns true for whitespace of any script and for invisible zero-width characters. */
   static boolean isBlank(int codePoint) {
     return Character.isWhitespace(codePoint)

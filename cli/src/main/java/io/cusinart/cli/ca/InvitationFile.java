@@ -71,9 +71,10 @@ final class InvitationFile {
 
   /** Parses the content of a file. No message quotes it, since it is secret. */
   static Invitation parse(Path file, byte[] content) {
-    String text = TextDecoder.decode(content, ISO_8859_1);
+    String text = TextDecoder.decode(file.toString(), content, ISO_8859_1);
     int begin = text.indexOf(BEGIN);
     if (begin < 0) {
+      var _ = TextDecoder.checkFirstLine(file.toString(), text);
       throw new RuntimeFailure.Invalid(
           "%s is not an invitation; give the file that `cusinart invite` has written"
               .formatted(file));

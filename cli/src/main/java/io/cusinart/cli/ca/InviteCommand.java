@@ -1,7 +1,5 @@
 package io.cusinart.cli.ca;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.ca.AuthorityDirectory.TextFile;
@@ -191,7 +189,7 @@ public final class InviteCommand implements Callable<Integer> {
       throw new IllegalArgumentException("%s must be a regular file".formatted(file));
     }
     try {
-      return TextDecoder.decode(Files.readAllBytes(file), UTF_8);
+      return TextDecoder.decodeFile(file.toString(), Files.readAllBytes(file));
     } catch (IOException broken) {
       throw new UncheckedIOException("%s cannot be read: %s".formatted(file, broken), broken);
     }

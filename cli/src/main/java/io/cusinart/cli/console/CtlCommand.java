@@ -1,12 +1,11 @@
 package io.cusinart.cli.console;
 
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.cli.terminal.InputLines;
 import io.cusinart.cli.terminal.Terminals;
-import io.cusinart.cli.terminal.TextInput;
 import io.cusinart.core.console.CommandTokenizer;
 import io.cusinart.core.console.ConfigurationView;
 import io.cusinart.core.console.ConsoleClient;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -73,8 +72,8 @@ public final class CtlCommand implements Callable<Integer> {
   private int runLines(ConsoleRouter client, PrintWriter out, PrintWriter err) {
     int status = ExitStatus.DONE;
     try {
-      var in = new BufferedReader(TextInput.reader(System.in, Terminals.charset()));
-      for (String line; (line = in.readLine()) != null && !isEnd(line); ) {
+      var in = InputLines.ofCommands();
+      for (String line; (line = in.next().orElse(null)) != null && !isEnd(line); ) {
         status = Math.max(status, run(client, withOptions(line), out, err));
       }
     } catch (IOException unreadable) {

@@ -8,14 +8,13 @@ import io.cusinart.cli.kvs.KvsStore.VersionedValue;
 import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
-import io.cusinart.cli.terminal.Terminals;
+import io.cusinart.cli.terminal.InputLines;
 import io.cusinart.cli.terminal.TextInput;
 import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.settings.TextDecoder;
 import io.cusinart.sharding.BackupFile;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -206,18 +205,8 @@ public final class KvsCommand implements Callable<Integer> {
 
   private void runShell(KvsStore store, String file) {
     var shell = new KvsShell(store, spec.commandLine().getOut());
-    String text = TextInput.decode(file, readFile(file));
-    if (text.indexOf(0) >= 0) {
-      throw new RuntimeFailure.Invalid(
-          "%s has NUL characters, as UTF-16 without a byte order mark does; save it as UTF-8"
-              .formatted(file));
-    }
-    shell.load(text);
-    try {
-      shell.run(new BufferedReader(TextInput.reader(System.in, Terminals.charset())));
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException("stdin cannot be read", unreadable);
-    }
+    shell.load(TextDecoder.decodeFile(file, readFile(file)));
+    shell.run(InputLines.ofCommands());
   }
 
   private byte[] value(int index) {

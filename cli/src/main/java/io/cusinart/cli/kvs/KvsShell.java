@@ -1,6 +1,6 @@
 package io.cusinart.cli.kvs;
 
-import java.io.BufferedReader;
+import io.cusinart.cli.terminal.InputLines;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvsShell {
 
-  private static final Pattern SPACE = Pattern.compile("[\\p{IsWhite_Space}\\uFEFF]+");
+  private static final Pattern SPACE = Pattern.compile("\\p{IsWhite_Space}+");
 
   private final KvsStore store;
   private final PrintWriter out;
@@ -40,7 +40,7 @@ public final class KvsShell {
   }
 
   /** Prints two look-ups, then answers the keys that are typed until the end of input. Blocks. */
-  public void run(BufferedReader in) {
+  public void run(InputLines in) {
     out.println(lookUp("module"));
     out.println(lookUp("xxxx"));
     try {
@@ -55,10 +55,10 @@ public final class KvsShell {
     }
   }
 
-  private @Nullable String prompt(BufferedReader in) throws IOException {
+  private @Nullable String prompt(InputLines in) throws IOException {
     out.print("key: ");
     out.flush();
-    return in.readLine();
+    return in.next().orElse(null);
   }
 
   private String lookUp(String key) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.cli.terminal.InputLines;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.server.JsonRecords;
@@ -123,8 +124,8 @@ final class LogProduceCommand implements Callable<Integer> {
     if (binary) {
       writer.add(recordOf("stdin", System.in.readNBytes(MAX_VALUE_BYTES + 1)));
     } else if (values.isEmpty()) {
-      var lines =
-          new InputLines(System.in, records ? MAX_RECORD_CHARS : MAX_VALUE_BYTES, writer::flush);
+      int maxChars = records ? MAX_RECORD_CHARS : MAX_VALUE_BYTES;
+      var lines = new InputLines(System.in, UTF_8, maxChars, ", or use --binary", writer::flush);
       for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
         addLine(writer, line.get(), lines.number());
       }

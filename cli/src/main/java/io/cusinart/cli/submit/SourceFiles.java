@@ -6,7 +6,7 @@ import com.sun.source.util.JavacTask;
 import com.sun.source.util.TaskEvent;
 import com.sun.source.util.TaskListener;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.terminal.TextInput;
+import io.cusinart.core.settings.TextDecoder;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -203,7 +203,7 @@ final class SourceFiles extends ForwardingJavaFileManager<JavaFileManager> {
     public String getCharContent(boolean ignoreEncodingErrors) throws IOException {
       read.add(file);
       try {
-        return TextInput.decode("the file", Files.readAllBytes(file));
+        return TextDecoder.decodeFile("the file", Files.readAllBytes(file));
       } catch (RuntimeFailure.Invalid notText) {
         // The compiler reports this type as an error in the file.
         throw new IOException(notText.getMessage(), notText);

@@ -104,7 +104,7 @@ final class PortsFile {
    */
   private void load() {
     try {
-      for (String line : file.read().orElse("").replace("\uFEFF", "").lines().toList()) {
+      for (String line : file.read().orElse("").lines().toList()) {
         Matcher entry = LINE.matcher(line.strip());
         if (entry.matches() && Integer.parseInt(entry.group(2)) <= 65_535) {
           ports.put(entry.group(1), Integer.valueOf(entry.group(2)));

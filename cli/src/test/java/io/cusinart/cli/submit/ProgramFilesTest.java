@@ -1,6 +1,7 @@
 package io.cusinart.cli.submit;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,10 +53,10 @@ final class ProgramFilesTest {
         List.of("ca/a/certificate.pem", "shop/profile.json", "data/a/keys", "in/profile.json")) {
       write("work/" + name, "{}".getBytes(UTF_8));
     }
-    write(
-        "work/eve.txt",
-        "Hi!\n-----BEGIN CUSINART INVITATION-----\nAAAA\n-----END CUSINART INVITATION-----"
-            .getBytes(UTF_16));
+    String mail =
+        "Hi!\n-----BEGIN CUSINART INVITATION-----\nAAAA\n-----END CUSINART INVITATION-----";
+    write("work/eve.txt", mail.getBytes(UTF_16));
+    write("work/fay.txt", mail.getBytes(UTF_16LE));
     write(
         "work/der", KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate().getEncoded());
     add("work/input.csv", ".", "named");
@@ -63,7 +64,10 @@ final class ProgramFilesTest {
     assertThat(files.files())
         .extracting(CodeFile::name)
         .containsExactlyInAnyOrder("input.csv", "named", "in/profile.json");
-    assertThat(notices).singleElement().asString().contains("[ca, data/a, der, eve.txt, id, shop]");
+    assertThat(notices)
+        .singleElement()
+        .asString()
+        .contains("[ca, data/a, der, eve.txt, fay.txt, id, shop]");
   }
 
   @Test

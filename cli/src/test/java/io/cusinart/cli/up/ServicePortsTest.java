@@ -43,7 +43,7 @@ final class ServicePortsTest {
     ServicePorts first = start("", "kvs");
     List<Integer> ports = List.of(kvsPort(first, "node-1"), kvsPort(first, "node-2"));
     Path file = directory.resolve("ports");
-    Files.writeString(file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n"));
+    Files.writeString(file, Files.readString(file).replace("\n", "\r\n"));
 
     ServicePorts second = start("", "kvs");
 

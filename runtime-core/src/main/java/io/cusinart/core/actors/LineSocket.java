@@ -2,8 +2,10 @@ package io.cusinart.core.actors;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.core.settings.TextDecoder;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,8 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -83,7 +83,7 @@ final class LineSocket implements LineConnection {
           return decode(line);
         }
         send("ERROR a line of more than %s bytes was ignored; split it".formatted(MAX_LINE_BYTES));
-      } catch (CharacterCodingException _) {
+      } catch (RuntimeFailure.Invalid _) {
         send("ERROR a line that is not UTF-8 was ignored; convert it, for example with iconv");
       } catch (IOException _) {
         return null;
@@ -108,10 +108,9 @@ final class LineSocket implements LineConnection {
   }
 
   /** Decodes a line without a byte order mark and a carriage return. */
-  private static String decode(byte[] line) throws CharacterCodingException {
-    String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(line)).toString();
-    return text.substring(
-        text.startsWith("\uFEFF") ? 1 : 0, text.length() - (text.endsWith("\r") ? 1 : 0));
+  private static String decode(byte[] line) {
+    String text = TextDecoder.decode("the line", line, UTF_8);
+    return text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
   }
 
   @Override

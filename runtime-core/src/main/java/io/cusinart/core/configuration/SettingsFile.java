@@ -1,13 +1,11 @@
 package io.cusinart.core.configuration;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.settings.ClusterToml;
 import io.cusinart.core.settings.TextDecoder;
 import io.cusinart.core.settings.WrongSettingsException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -49,16 +47,11 @@ public final class SettingsFile {
   }
 
   private static String text(String file, byte[] bytes) {
-    CharBuffer text = CharBuffer.allocate(bytes.length);
-    var decoder = TextDecoder.charsetOf(bytes, StandardCharsets.UTF_8).newDecoder();
-    boolean broken = decoder.decode(ByteBuffer.wrap(bytes), text, true).isError();
-    String decoded = text.flip().toString();
-    if (broken) {
-      throw invalid(
-          "%s:%d: is not UTF-8; save it as UTF-8"
-              .formatted(file, 1 + decoded.chars().filter(each -> each == '\n').count()));
+    try {
+      return TextDecoder.decodeFile(file, bytes);
+    } catch (RuntimeFailure.Invalid notText) {
+      throw invalid(notText.getMessage());
     }
-    return decoded.startsWith("\uFEFF") ? decoded.substring(1) : decoded;
   }
 
   private static String reasonOf(IOException unreadable) {

@@ -96,7 +96,7 @@ public final class JsonTextCodec {
    */
   @SuppressWarnings("NullAway") // null is a valid value of some types
   public static Object read(String typed, JavaType type) throws JsonProcessingException {
-    try (JsonParser parser = JSON.createParser(TypedText.withPlainSpaces(typed))) {
+    try (JsonParser parser = JSON.createParser(typed)) {
       return JSON.readerFor(type).readValue(new ExactNumberParser(parser));
     } catch (JsonProcessingException invalid) {
       throw invalid;

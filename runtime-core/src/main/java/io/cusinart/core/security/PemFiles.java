@@ -112,7 +112,8 @@ record PemFiles(Path directory, String chain, String key, String authority) {
             "%s has more than %d bytes and so is not a certificate or key; `cusinart ca issue` makes one"
                 .formatted(file, MAX_BYTES));
       }
-      return TextDecoder.decode(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
+      return TextDecoder.decode(
+          file.toString(), Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
     } catch (IOException broken) {
       throw unreadable(file, broken);
     }

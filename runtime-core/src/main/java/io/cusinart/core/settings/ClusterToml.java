@@ -28,8 +28,7 @@ public final class ClusterToml {
    * @throws WrongSettingsException if the text is not valid TOML
    */
   public static ClusterToml parse(String file, String text) {
-    return new ClusterToml(
-        file, TomlParser.read(file, TomlText.restore(text)).atPath(NodeSettings.ROOT));
+    return new ClusterToml(file, TomlParser.read(file, text).atPath(NodeSettings.ROOT));
   }
 
   /**

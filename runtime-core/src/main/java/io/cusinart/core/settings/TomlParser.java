@@ -85,10 +85,12 @@ final class TomlParser {
   private static String line(String file, TomlParseError error) {
     TomlPosition position = error.position();
     String message = String.valueOf(error.getMessage());
-    String cure =
-        message.contains("previously defined")
-            ? "keep one of them"
-            : "texts, times and sizes need double quotes";
+    String cure = "texts, times and sizes need double quotes";
+    if (message.contains("previously defined")) {
+      cure = "keep one of them";
+    } else if (message.startsWith("Unexpected '\\u") || message.startsWith("Unexpected '\\r")) {
+      cure = "use straight quotes around texts, plain spaces, and LF or CRLF as line ends";
+    }
     String text = String.format(Locale.ROOT, "column %d: %s; %s", position.column(), message, cure);
     return new SettingError(file, position.line(), text).toString();
   }

@@ -78,14 +78,20 @@ final class SettingsFileTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
   void settingsFilesWithWindowsEncodingsAreRead(String charset) throws IOException {
-    for (String mark : new String[] {"\uFEFF", ""}) {
-      String text = mark + "[node]\r\nport = 7\r\n";
+    byte[] bytes = "\uFEFF[node]\r\nport = 7\r\n".getBytes(Charset.forName(charset));
 
-      assertThat(SettingsFile.read(file(text.getBytes(Charset.forName(charset)))).settings().port())
-          .isEqualTo(7);
-    }
+    assertThat(SettingsFile.read(file(bytes)).settings().port()).isEqualTo(7);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+  void wideSettingsFileWithoutAMarkIsReportedWithItsCause(String charset) throws IOException {
+    assertThat(errorsIn(file("\n[node]\nport = 7\n".getBytes(Charset.forName(charset)))))
+        .singleElement()
+        .asString()
+        .contains("cluster.toml has a zero byte", "byte order mark", "save it as UTF-8");
   }
 
   @Test
@@ -93,11 +99,11 @@ final class SettingsFileTest {
     assertThat(errorsIn(file("[node]\nname = \"ä\"\n".getBytes(StandardCharsets.ISO_8859_1))))
         .singleElement()
         .asString()
-        .endsWith("cluster.toml:2: is not UTF-8; save it as UTF-8");
+        .endsWith("cluster.toml is not valid UTF-8 text in line 2; save it as UTF-8");
     byte[] cut = {'#', (byte) 0xC3};
     assertThat(errorsIn(file(cut)))
         .singleElement()
         .asString()
-        .endsWith(":1: is not UTF-8; save it as UTF-8");
+        .endsWith(" in line 1; save it as UTF-8");
   }
 }

@@ -194,10 +194,9 @@ final class JsonTextCodecTest {
   }
 
   @Test
-  void unicodeSpacesAreAllowedBetweenTokensAndKeptInStrings() throws Exception {
-    assertThat(read("\ufeff{\u00a0\"a\u00a0b\":\u202f[1,\u00a02]\u2028}\r\n", Object.class))
-        .isEqualTo(Map.of("a\u00a0b", List.of(1L, 2L)));
-    assertThat(read("\"\\\"\u00a0\\\\\"\u00a0", Object.class)).isEqualTo("\"\u00a0\\");
+  void unicodeSpacesAreKeptInStringsAndRefusedBetweenTokens() throws Exception {
+    assertThat(read("\"a\u00a0b\"", Object.class)).isEqualTo("a\u00a0b");
+    assertThatThrownBy(() -> read("[1,\u00a02]", Object.class)).hasMessageContaining("code 160");
   }
 
   @Test

@@ -107,14 +107,11 @@ final class IdentityFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void identityFilesWithWindowsEncodingsAreRead(String charset) throws IOException {
-    for (String mark : new String[] {"\uFEFF", ""}) {
-      write();
-      for (Path file : new Path[] {chain, key, directory.resolve("authority.pem")}) {
-        String text = mark + "Bag Attributes: none\n\n" + Files.readString(file);
-        Files.write(file, text.replace("\n", "\r\n").getBytes(Charset.forName(charset)));
-      }
-      assertLoaded(issued);
+    for (Path file : new Path[] {chain, key, directory.resolve("authority.pem")}) {
+      String text = "\uFEFFBag Attributes: none\n\n" + Files.readString(file);
+      Files.write(file, text.replace("\n", "\r\n").getBytes(Charset.forName(charset)));
     }
+    assertLoaded(issued);
   }
 
   @Test

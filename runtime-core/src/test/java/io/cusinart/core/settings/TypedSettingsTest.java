@@ -69,27 +69,23 @@ final class TypedSettingsTest {
     assertThat(read.port()).isEqualTo(7_000);
   }
 
-  @Test
-  void typographicQuotesAndSpacesInTomlAreAccepted() {
-    NodeSettings read =
-        read(
-            """
-            # “a comment” stays
-            [node]
-            \tname\u00A0= \u201Ca\u201D
-            labels = [\u201Eone\u201C, "two\u201D, \u2018three\u2019]\u200B
-            """);
-
-    assertThat(read.name()).hasToString("a");
-    assertThat(read.labels()).containsExactlyInAnyOrder("one", "two", "three");
-    assertThat(TomlText.restore("a = \"x\u201C \\\" \u201D\" # \u201C"))
-        .endsWith("\u201D\" # \u201C");
-    assertThat(TomlText.restore("a = '''\n\u201C'''\u00A0")).isEqualTo("a = '''\n\u201C''' ");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "node.name = \u00AB\u00A0a\u00A0\u00BB",
+        "node.name = \u201Ca\u201D",
+        "node.name\u00A0= \"a\"",
+        "# a comment\rnode.name = \"a\"\r"
+      })
+  void tomlFromAWordProcessorIsRefusedWithItsPosition(String text) {
+    assertThatThrownBy(() -> read(text))
+        .hasMessageStartingWith("cluster.toml:1: column ")
+        .hasMessageContaining("use straight quotes");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"\n", "\r\n", "\r"})
-  void everyKindOfLineEndIsAcceptedInToml(String end) {
+  @ValueSource(strings = {"\n", "\r\n"})
+  void bothLineEndsOfTomlAreAccepted(String end) {
     assertThat(read(String.join(end, "[node]", "name = \"a\"", "port = 7", "")).port())
         .isEqualTo(7);
   }

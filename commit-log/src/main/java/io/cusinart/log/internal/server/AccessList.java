@@ -1,7 +1,5 @@
 package io.cusinart.log.internal.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.security.Role;
 import io.cusinart.core.services.HealthIssue;
@@ -114,7 +112,7 @@ public final class AccessList implements AutoCloseable {
       if (bytes.length > MAX_FILE_BYTES) {
         throw new IOException("it has more than " + MAX_FILE_BYTES + " bytes");
       }
-      String current = TextDecoder.decode(bytes, UTF_8);
+      String current = TextDecoder.decodeFile("the ACL file " + path, bytes);
       boolean changed = !current.equals(text);
       if (changed) {
         rules = parse(path.toString(), current);

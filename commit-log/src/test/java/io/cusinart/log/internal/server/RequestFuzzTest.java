@@ -87,7 +87,7 @@ final class RequestFuzzTest {
     Fuzz.of(
             "log-acl",
             RuntimeFailure.Invalid.class,
-            file -> AccessList.parse("acl.csv", TextDecoder.decode(file, UTF_8)))
+            file -> AccessList.parse("acl.csv", TextDecoder.decodeFile("acl.csv", file)))
         .repeatably(INPUTS);
   }
 }

@@ -2,9 +2,9 @@ package io.cusinart.files.internal.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.settings.TextDecoder;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +40,7 @@ record XmlRequest(Map<String, String> fields, List<Map<String, String>> items) {
         }
       }
       skipRest(reader);
-    } catch (XMLStreamException | CharacterCodingException failed) {
+    } catch (XMLStreamException | RuntimeFailure.Invalid failed) {
       throw malformed(
           "the body is not a valid %s: %s".formatted(root, S3Exception.shown(failed.toString())));
     }
@@ -57,13 +57,12 @@ record XmlRequest(Map<String, String> fields, List<Map<String, String>> items) {
       String root = reader.getLocalName();
       skipRest(reader);
       return Optional.of(root);
-    } catch (XMLStreamException | CharacterCodingException _) {
+    } catch (XMLStreamException | RuntimeFailure.Invalid _) {
       return Optional.empty();
     }
   }
 
-  private static XMLStreamReader openAtRoot(byte[] document)
-      throws XMLStreamException, CharacterCodingException {
+  private static XMLStreamReader openAtRoot(byte[] document) throws XMLStreamException {
     XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
     factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
     factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
@@ -71,9 +70,8 @@ record XmlRequest(Map<String, String> fields, List<Map<String, String>> items) {
     factory.setProperty("jdk.xml.maxGeneralEntitySizeLimit", 0);
     factory.setProperty("jdk.xml.totalEntitySizeLimit", 0);
     // Decoded here, since the parser would also print an encoding error to the console.
-    String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(document)).toString();
-    XMLStreamReader reader =
-        factory.createXMLStreamReader(new StringReader(text.replaceFirst("^\uFEFF", "")));
+    String text = TextDecoder.decode("it", document, UTF_8);
+    XMLStreamReader reader = factory.createXMLStreamReader(new StringReader(text));
     try {
       reader.nextTag();
     } catch (MissingResourceException failed) {

@@ -119,7 +119,7 @@ final class CsvInput {
     var rows = new ArrayList<CsvRow>();
     var text = new StringBuilder();
     while (rows.size() < max && text.length() < MAX_PEEKED_CHARS) {
-      Line written = readLine(false).orElse(null);
+      Line written = readLine().orElse(null);
       if (written == null) {
         break;
       }
@@ -136,15 +136,15 @@ final class CsvInput {
   }
 
   private Optional<Line> nextLine() {
-    return readLine(false).map(Line::withoutMark);
+    return readLine().map(Line::withoutMark);
   }
 
   /** Returns a line that begins within quotes, where a byte order mark belongs to the field. */
   Optional<Line> nextQuotedLine() {
-    return readLine(true);
+    return readLine();
   }
 
-  private Optional<Line> readLine(boolean inQuotes) {
+  private Optional<Line> readLine() {
     if (unreadFrom < unread.length()) {
       Matcher line = LINE.matcher(unread).region(unreadFrom, unread.length());
       var _ = line.lookingAt();
@@ -152,14 +152,9 @@ final class CsvInput {
       lineNumber++;
       return Optional.of(new Line(line.group(1), line.group(2)));
     }
-    Optional<Line> next = lines.nextLine(inQuotes ? _ -> true : CsvInput::hasQuoteBeforeZero);
+    Optional<Line> next = lines.nextLine();
     lineNumber += next.isPresent() ? 1 : 0;
     return next;
-  }
-
-  /** A quoted field may contain any characters, also those that look like UTF-16. */
-  private static boolean hasQuoteBeforeZero(String line) {
-    return line.lastIndexOf('"', line.indexOf(0)) >= 0;
   }
 
   /** Skips the next line if the scanner accepts it. */

@@ -1,11 +1,8 @@
 package io.cusinart.files.internal.text;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.QuoteStrategy;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.List;
@@ -42,21 +39,16 @@ public final class CsvOutput {
 
   private void writeFirst(List<String> fields, boolean header) {
     begun = true;
-    var line = new StringWriter();
     try {
-      CsvWriter.builder()
-          .quoteStrategy(new Unambiguous(true, header))
-          .build(line)
-          .writeRecord(fields)
-          .flush();
-      var signature = FileSignature.of(line.toString().getBytes(UTF_8));
-      // In the first line, such a record would declare a separator, or suggest another format.
-      if (fields.getFirst().startsWith("sep=")
-          || signature.looksWide()
-          || signature.findBinaryFormat().isPresent()) {
+      // In the first line, such a record would declare a separator.
+      if (fields.getFirst().startsWith("sep=")) {
         text.write("\r\n");
       }
-      text.write(line.toString());
+      CsvWriter.builder()
+          .quoteStrategy(new Unambiguous(true, header))
+          .build(text)
+          .writeRecord(fields)
+          .flush();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

@@ -8,8 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.util.Arrays;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * Decodes single lines, and refuses those that are not text in its charset. Immutable.
@@ -18,20 +16,11 @@ import java.util.regex.Pattern;
  */
 record LineCharset(String name, Charset charset) {
 
+  /** The end of each message about bytes that are not text. */
+  static final String UNLESS_TEXT =
+      "if it is not text, upload it as text or gzip, leave it out with SplitOptions, or read it with open";
+
   private static final char REPLACEMENT_CHARACTER = '\uFFFD';
-
-  /**
-   * UTF-16 and UTF-32 are often valid in a charset of bytes, but their zero bytes have patterns:
-   * the rest of a little-endian line break, or zeros between all Latin characters. Other zeros,
-   * such as those of a log that was truncated while it was open, are part of the line.
-   */
-  private static final Pattern WIDE_CHARACTERS =
-      Pattern.compile(
-          "\\A\\x00{1,3}(?!\\x00)|(?:[^\\x00]\\x00){4}|(?:[^\\x00]\\x00{3}){2}(?!\\x00)"
-              + "|\\A(?:[^\\x00]\\x00){1,3}\\z");
-
-  /** The beginning of a big-endian line break. */
-  private static final Pattern WIDE_LINE_END = Pattern.compile("(?<!\\x00)\\x00{1,3}\\z");
 
   /** Tests whether the bytes LF and CR are always line breaks, and the charset has no state. */
   static boolean supports(Charset charset) {
@@ -45,20 +34,11 @@ record LineCharset(String name, Charset charset) {
    * Returns the text of a line.
    *
    * @param start the position of the line in the text
-   * @param terminated whether a line break follows
-   * @param zerosAreText tests whether a line with zeros is accepted whatever their pattern
    */
-  String decode(
-      ByteArrayOutputStream bytes, long start, boolean terminated, Predicate<String> zerosAreText) {
+  String decode(ByteArrayOutputStream bytes, long start) {
     String line = bytes.toString(charset);
     if (line.indexOf(REPLACEMENT_CHARACTER) >= 0) {
       requireValid(bytes.toByteArray(), start);
-    }
-    if (line.indexOf(0) >= 0
-        && !zerosAreText.test(line)
-        && (WIDE_CHARACTERS.matcher(line).find()
-            || (terminated && WIDE_LINE_END.matcher(line).find()))) {
-      throw wideText(name, start);
     }
     return line;
   }
@@ -66,29 +46,14 @@ record LineCharset(String name, Charset charset) {
   /** Tells a replacement character that the text contains from one that the decoder has put in. */
   private void requireValid(byte[] line, long start) {
     ByteBuffer bytes = ByteBuffer.wrap(line);
-    if (!charset.newDecoder().decode(bytes, CharBuffer.allocate(line.length), true).isError()) {
-      return;
+    if (charset.newDecoder().decode(bytes, CharBuffer.allocate(line.length), true).isError()) {
+      throw malformed(name, charset, start + bytes.position());
     }
-    FileSignature first = FileSignature.of(line);
-    if (first.isGzip() || first.findMarkedCharset().filter(each -> !supports(each)).isPresent()) {
-      throw new RuntimeFailure.Invalid(
-          "%s continues with %s at byte %s; store its parts as separate objects"
-              .formatted(name, first.isGzip() ? "gzip" : "UTF-16 or UTF-32", start));
-    } else if (first.looksWide()) {
-      throw wideText(name, start);
-    }
-    throw malformed(name, charset, start + bytes.position());
   }
 
   static RuntimeFailure malformed(String name, Charset charset, long position) {
     return new RuntimeFailure.Invalid(
-        "%s is not valid %s at byte %s; name its charset, such as windows-1252, or read it with open"
-            .formatted(name, charset.name(), position));
-  }
-
-  static RuntimeFailure wideText(String name, long position) {
-    return new RuntimeFailure.Invalid(
-        "%s looks like UTF-16 or UTF-32 without a byte order mark from byte %s; name its charset, such as UTF-16LE, or read it with open"
-            .formatted(name, position));
+        "%s is not valid %s at byte %s; name its charset, such as windows-1252; %s"
+            .formatted(name, charset.name(), position, UNLESS_TEXT));
   }
 }

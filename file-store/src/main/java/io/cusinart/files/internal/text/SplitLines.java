@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * The lines that begin in a range of a text. Lines are cut at the bytes LF and CR before they are
@@ -84,7 +83,7 @@ final class SplitLines extends Spliterators.AbstractSpliterator<SplitLines.Line>
 
   @Override
   public boolean tryAdvance(Consumer<? super Line> action) {
-    Line written = nextLine(_ -> false).orElse(null);
+    Line written = nextLine().orElse(null);
     Line line = written == null ? null : written.withoutMark();
     if (line == null || (line.text().isEmpty() && line.end().isEmpty())) {
       return false;
@@ -93,14 +92,10 @@ final class SplitLines extends Spliterators.AbstractSpliterator<SplitLines.Line>
     return true;
   }
 
-  /**
-   * Returns the next line, with its byte order mark.
-   *
-   * @param zerosAreText tests whether a line with zeros is accepted whatever their pattern
-   */
-  Optional<Line> nextLine(Predicate<String> zerosAreText) {
+  /** Returns the next line, with its byte order mark. */
+  Optional<Line> nextLine() {
     try {
-      return position() < end && fill() ? Optional.of(readLine(zerosAreText)) : Optional.empty();
+      return position() < end && fill() ? Optional.of(readLine()) : Optional.empty();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
@@ -122,7 +117,7 @@ final class SplitLines extends Spliterators.AbstractSpliterator<SplitLines.Line>
     return scanner.copyFields(buffer, scanned);
   }
 
-  private Line readLine(Predicate<String> zerosAreText) throws IOException {
+  private Line readLine() throws IOException {
     long start = position;
     var bytes = new ByteArrayOutputStream(findLineEnd() - next);
     String ending = "";
@@ -137,7 +132,7 @@ final class SplitLines extends Spliterators.AbstractSpliterator<SplitLines.Line>
       advance(count);
       ending = skipLineEnd();
     }
-    return new Line(decoder.decode(bytes, start, !ending.isEmpty(), zerosAreText), ending);
+    return new Line(decoder.decode(bytes, start), ending);
   }
 
   private int findLineEnd() {

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.core.settings.TextDecoder;
 import io.cusinart.files.CsvRecord;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.Split;
@@ -16,6 +17,7 @@ import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.Spliterator;
@@ -23,6 +25,7 @@ import java.util.Spliterators;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -39,6 +42,15 @@ public final class SplitText {
   private static final int MAX_GZIP_LAYERS = 2;
 
   private static final int MAX_NAME_CHARS = 1_100;
+
+  /** The first bytes of a text, in which a zero of the first line is looked for. */
+  private static final int HEAD_BYTES = 256;
+
+  private static final byte[] GZIP_MAGIC = {0x1F, (byte) 0x8B};
+
+  /** A quoted field, which may contain zeros, and may go on behind the head. */
+  private static final Pattern QUOTED_FIELD =
+      Pattern.compile("(?<![^,;\t|\r\n\uFEFF])(?:\"[^\"]*+\"?)++");
 
   private final ObjectRanges object;
   private final Split split;
@@ -77,8 +89,8 @@ public final class SplitText {
 
   /** Returns the lines that begin in the split. The stream must be closed. */
   public Stream<String> lines(Charset charset) {
-    return stream(
-            () -> split.offset() == 0 ? openFirst(charset, split.length()) : openLater(charset))
+    return stream(() ->
+            split.offset() == 0 ? openFirst(charset, false, split.length()) : openLater(charset))
         .map(Line::text);
   }
 
@@ -86,15 +98,14 @@ public final class SplitText {
   public Stream<CsvRecord> records(CsvDialect dialect) {
     return stream(() ->
         split.offset() == 0
-            ? new CsvRecords(
-                openFirst(dialect.options().charset(), Long.MAX_VALUE), split, dialect, warnings)
+            ? new CsvRecords(openTable(dialect), split, dialect, warnings)
             : Spliterators.<CsvRecord>emptySpliterator());
   }
 
   /** Returns the records of a range of the split's object. The stream must be closed. */
   Stream<CsvRecord> records(CsvDialect dialect, CsvRange range, boolean logsSkipped) {
     return stream(() -> {
-      SplitLines beginning = openFirst(dialect.options().charset(), Long.MAX_VALUE);
+      SplitLines beginning = openTable(dialect);
       var records = new CsvRecords(beginning, split, dialect, warnings);
       if (range.start().offset() > 0) {
         records.resume(openAt(range.start().offset(), range.end(), beginning), range.start());
@@ -113,7 +124,7 @@ public final class SplitText {
   CsvScan scan(CsvDialect dialect) {
     long start = split.offset();
     try {
-      SplitLines beginning = openFirst(dialect.options().charset(), Long.MAX_VALUE);
+      SplitLines beginning = openTable(dialect);
       if (!divisible) {
         return CsvScan.failed(start);
       }
@@ -152,18 +163,22 @@ public final class SplitText {
     onClose.forEach(Runnable::run);
   }
 
-  private SplitLines openFirst(Charset named, long end) {
-    var source = new PushbackInputStream(open(0, Long.MAX_VALUE), FileSignature.BYTES);
-    FileSignature signature = peek(source);
+  private SplitLines openTable(CsvDialect dialect) {
+    return openFirst(dialect.options().charset(), dialect.hasQuotes(), Long.MAX_VALUE);
+  }
+
+  private SplitLines openFirst(Charset named, boolean hasQuotes, long end) {
+    var source = new PushbackInputStream(open(0, Long.MAX_VALUE), HEAD_BYTES);
+    byte[] head = peek(source);
     int layers = 0;
-    for (; signature.isGzip() && layers < MAX_GZIP_LAYERS; layers++) {
+    for (; isGzip(head) && layers < MAX_GZIP_LAYERS; layers++) {
       var gzip = new GzipDecoder(source, name);
       onClose.push(gzip::close);
-      source = new PushbackInputStream(new BlockStream(gzip), FileSignature.BYTES);
-      signature = peek(source);
+      source = new PushbackInputStream(new BlockStream(gzip), HEAD_BYTES);
+      head = peek(source);
     }
     String shown = layers == 0 ? name : "the content of " + name;
-    Charset charset = charsetOf(signature, named, shown);
+    Charset charset = charsetOf(head, named, hasQuotes, shown);
     if (LineCharset.supports(charset)) {
       divisible = layers == 0;
       var decoder = new LineCharset(shown, charset);
@@ -174,12 +189,11 @@ public final class SplitText {
   }
 
   private Spliterator<Line> openLater(Charset named) {
-    FileSignature signature =
-        peek(new PushbackInputStream(open(0, FileSignature.BYTES), FileSignature.BYTES));
+    byte[] head = peek(new PushbackInputStream(open(0, HEAD_BYTES), HEAD_BYTES));
     Optional<Charset> charset =
-        signature.isGzip()
+        isGzip(head)
             ? Optional.empty()
-            : Optional.of(charsetOf(signature, named, name)).filter(LineCharset::supports);
+            : Optional.of(charsetOf(head, named, false, name)).filter(LineCharset::supports);
     if (charset.isEmpty()) {
       return Spliterators.emptySpliterator();
     }
@@ -191,25 +205,25 @@ public final class SplitText {
   }
 
   /** Returns the charset of a text, in which a byte order mark overrides the named one. */
-  private static Charset charsetOf(FileSignature signature, Charset named, String shown) {
-    Optional<String> format =
-        signature.isGzip() ? Optional.of("compressed once more") : signature.findBinaryFormat();
-    if (format.isPresent()) {
-      throw new RuntimeFailure.Invalid(
-          "%s is not text but %s; upload it as text or gzip, leave it out with SplitOptions, or read it with open"
-              .formatted(shown, format.get()));
-    }
-    Optional<Charset> marked = signature.findMarkedCharset();
-    if (marked.isPresent()) {
-      return marked.get();
-    } else if (LineCharset.supports(named) && signature.looksWide()) {
-      throw LineCharset.wideText(shown, 0);
-    } else if ((named.equals(UTF_16) || named.equals(UTF_32)) && !signature.head().isEmpty()) {
+  private static Charset charsetOf(byte[] head, Charset named, boolean hasQuotes, String shown) {
+    Charset charset = TextDecoder.charsetOf(head, named);
+    if ((charset.equals(UTF_16) || charset.equals(UTF_32)) && head.length > 0) {
       throw new RuntimeFailure.Invalid(
           "%s has no byte order mark, which %s needs; name the charset %sLE or %sBE"
               .formatted(shown, named, named, named));
     }
-    return named;
+    var text = new String(head, charset);
+    if (TextDecoder.hasZeroInFirstLine(
+        hasQuotes ? QUOTED_FIELD.matcher(text).replaceAll("\"") : text)) {
+      throw new RuntimeFailure.Invalid(
+          "%s %s; name its charset, such as UTF-16LE; %s"
+              .formatted(shown, TextDecoder.ZERO_IN_FIRST_LINE, LineCharset.UNLESS_TEXT));
+    }
+    return charset;
+  }
+
+  private static boolean isGzip(byte[] head) {
+    return Arrays.equals(Arrays.copyOf(head, GZIP_MAGIC.length), GZIP_MAGIC);
   }
 
   private InputStream open(long from, long to) {
@@ -224,11 +238,11 @@ public final class SplitText {
     return range;
   }
 
-  private static FileSignature peek(PushbackInputStream source) {
+  private static byte[] peek(PushbackInputStream source) {
     try {
-      byte[] head = source.readNBytes(FileSignature.BYTES);
+      byte[] head = source.readNBytes(HEAD_BYTES);
       source.unread(head);
-      return FileSignature.of(head);
+      return head;
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

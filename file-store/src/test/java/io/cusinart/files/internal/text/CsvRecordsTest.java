@@ -3,6 +3,7 @@ package io.cusinart.files.internal.text;
 import static io.cusinart.files.CsvOptions.DEFAULT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -111,6 +112,21 @@ final class CsvRecordsTest {
     assertRefused("Title\na,b\n", "line 2 of [b/k] has 2 fields, but line 1 has 1");
     assertRefused("a,b\n1,\"open\n2,3\n", "line 2");
     assertRefused("a,b\n1,\"x\"y\n", "line 2");
+  }
+
+  @Test
+  void zerosOfTheFirstLineAreTextOnlyWithinQuotes() {
+    CsvDialect dialect = CsvDialect.of(DEFAULT.withoutHeader());
+    for (String field : List.of("a\0b\0c\0", "\"\0", "\0".repeat(1_000))) {
+      String line = "x,\"" + field.replace("\"", "\"\"") + "\"\r\n";
+      assertThat(recordsOf(line.getBytes(UTF_8), dialect))
+          .extracting(CsvRecord::fields)
+          .containsExactly(List.of("x", field));
+    }
+    for (String table : List.of("a,b\n", "\"a\",\"b\"\n", "ИТОГ,b\n")) {
+      assertThatThrownBy(() -> recordsOf(table.getBytes(UTF_16LE), dialect))
+          .hasMessageContaining("UTF-16 without a byte order mark");
+    }
   }
 
   @Test

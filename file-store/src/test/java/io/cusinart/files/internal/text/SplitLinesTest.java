@@ -111,21 +111,19 @@ final class SplitLinesTest {
   @Test
   void textInAnotherCharsetIsAnError() {
     for (Charset each : List.of(UTF_16LE, UTF_16BE, UTF_32LE, UTF_32BE)) {
-      for (String text : List.of("text", "Привет\nмир\n", "\n1\n", "你好\n")) {
-        assertRefused(text.getBytes(each), "UTF-16");
-        assertRefused(join(TWO_LINES, text.getBytes(each)), "UTF-16");
+      for (String text : List.of("text", "Привет\nмир\n", "\n1\n", "你好\n", "名前,x\n")) {
+        assertRefused(text.getBytes(each), "UTF-16 without a byte order mark");
       }
     }
-    assertRefused("Привет".getBytes(UTF_16LE), "UTF-16");
-    assertRefused(join(TWO_LINES, "a\n".getBytes(UTF_16)), "continues with UTF-16");
+    assertRefused(join(TWO_LINES, "a\n".getBytes(UTF_16)), "not valid UTF-8 at byte 8");
     assertRefused(join("\uFEFFa\n".getBytes(UTF_16LE), TWO_LINES), "ends with ASCII");
     assertRefused(Arrays.copyOf("ab".getBytes(UTF_16), 5), "not valid UTF-16BE at byte 4");
     assertRefused("one\nGrüße".getBytes(ISO_8859_1), "is not valid UTF-8 at byte 6");
   }
 
   @Test
-  void zerosAndControlCharactersAreTextButMarksOfJoinedFilesAreNot() {
-    List<String> lines = List.of("\0".repeat(4_096) + "log", "a\0b\0c", "1\1" + "2\1" + "3\1");
+  void laterZerosAndControlCharactersAreTextButMarksOfJoinedFilesAreNot() {
+    List<String> lines = List.of("1\1" + "2\1" + "3\1", "a\0b\0c\0d\0", "\0".repeat(4_096) + "log");
 
     assertThat(linesOf(String.join("\n\uFEFF", lines).getBytes(UTF_8), 1_000)).isEqualTo(lines);
   }
@@ -157,22 +155,18 @@ final class SplitLinesTest {
 
     assertRefused(damaged, "does not match its checksum");
     assertRefused(join(member, TWO_LINES), "other data follows at byte " + member.length);
-    assertRefused(join(TWO_LINES, member), "continues with gzip at byte 8");
+    assertRefused(join(TWO_LINES, member), "not valid UTF-8 at byte 9");
   }
 
   @Test
-  void otherFormatsAreNamed() {
-    Map.of(
-            "425a6839314159265359", "bzip2",
-            "fd377a585a00", "xz",
-            "28b52ffd", "Zstandard",
-            "504b0304", "zip",
-            "0000000142756431", "macOS",
-            "6372630000000200", "Hadoop")
-        .forEach((hex, name) -> assertRefused(HexFormat.of().parseHex(hex), name));
-    byte[] tar = join(Arrays.copyOf(TWO_LINES, 257), "ustar\0".getBytes(UTF_8));
+  void binaryFormatsAreRefused() {
+    for (String hex :
+        List.of("425a6839314159265359c1", "fd377a585a00", "28b52ffd", "504b03040a00", "63726300")) {
+      assertRefused(HexFormat.of().parseHex(hex), "if it is not text");
+    }
+    byte[] tar = join(Arrays.copyOf("name".getBytes(UTF_8), 512), TWO_LINES);
 
-    assertRefused(gzip(tar), "the content of [b/k] is not text but a tar archive");
+    assertRefused(gzip(tar), "the content of [b/k] has a zero byte");
     assertThat(linesOf("PK,BZh9\nPAR1".getBytes(UTF_8), 5)).hasSize(2);
   }
 

@@ -88,9 +88,13 @@ public final class SecretFiles {
   }
 
   private static boolean hasSecretText(byte[] content) {
-    return content.length <= MAX_BYTES
-        && (SecretText.isIn(new String(content, ISO_8859_1))
-            || SecretText.isIn(TextDecoder.decode(content, ISO_8859_1)));
+    if (content.length > MAX_BYTES) {
+      return false;
+    }
+    // A secret is ASCII, so without its zeros it is also found in UTF-16 that has no mark.
+    var text = new String(content, TextDecoder.charsetOf(content, ISO_8859_1));
+    return SecretText.isIn(new String(content, ISO_8859_1))
+        || SecretText.isIn(text.replace("\uFEFF", "").replace("\0", ""));
   }
 
   private static boolean hasBinaryKey(byte[] content) {

@@ -38,13 +38,13 @@ public record VersionedJson(int version) {
   }
 
   /**
-   * Reads a file, which may begin with a byte order mark. Blocks.
+   * Reads a file. Blocks.
    *
    * @throws IOException if it cannot be read, or is damaged
    * @throws RuntimeFailure.Invalid if it has a later version
    */
   public <T> T read(Path file, Class<T> type) throws IOException {
-    String json = Files.readString(file).replaceFirst("^\uFEFF+", "");
+    String json = Files.readString(file);
     long found = parse(json, Header.class).version();
     if (found > version) {
       throw new RuntimeFailure.Invalid(

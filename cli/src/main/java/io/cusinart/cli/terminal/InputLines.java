@@ -1,8 +1,4 @@
-package io.cusinart.cli.log;
-
-import static java.nio.charset.StandardCharsets.UTF_32BE;
-import static java.nio.charset.StandardCharsets.UTF_32LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
+package io.cusinart.cli.terminal;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.settings.TextDecoder;
@@ -16,58 +12,67 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The lines of a stream in UTF-8, UTF-16 or UTF-32, without their ends. Unlike a {@code Reader}, it
- * returns all text before a malformed byte, so an error names its line. Not thread-safe; blocks.
+ * The lines of stdin, without their ends. Unlike a {@code Reader}, it returns all text before a
+ * malformed byte, so an error names its line. Not thread-safe; blocks.
  */
-final class InputLines {
+public final class InputLines {
 
   private static final int BUFFER_SIZE = 8_192;
+  private static final int MAX_COMMAND_CHARS = 16 << 20;
   private static final int END = -1;
   private static final int MALFORMED = -2;
 
   private final InputStream in;
-  private final CharsetDecoder decoder;
   private final int maxChars;
+  private final String alternative;
   private final Runnable onPause;
   private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_SIZE);
   private final CharBuffer chars = CharBuffer.allocate(BUFFER_SIZE).flip();
+  private CharsetDecoder decoder;
   private boolean ended;
+  private boolean hadText;
+  private boolean pastFirstLine;
   private long number;
   private boolean afterCarriageReturn;
 
   /**
-   * Reads the first bytes, which tell the encoding.
+   * Prepares to read a stream.
    *
+   * @param charset applies unless the stream begins with a byte order mark
+   * @param alternative ends the advice for input that is not text
    * @param onPause called before each wait for more input, also within a line
    */
-  InputLines(InputStream in, int maxChars, Runnable onPause) throws IOException {
-    this.onPause = onPause;
+  public InputLines(
+      InputStream in, Charset charset, int maxChars, String alternative, Runnable onPause) {
     this.in = in;
+    this.decoder = charset.newDecoder();
     this.maxChars = maxChars;
-    bytes.put(in.readNBytes(2));
-    // A short first line in UTF-8 must not wait for further bytes.
-    if (bytes.position() == 2 && (bytes.get(1) == 0 || bytes.get(0) == (byte) 0xFF)) {
-      bytes.put(in.readNBytes(2));
-    }
-    this.decoder = charsetOf(Arrays.copyOf(bytes.array(), bytes.position())).newDecoder();
-    bytes.flip();
+    this.alternative = alternative;
+    this.onPause = onPause;
   }
 
-  /** Recognizes UTF-32 by its byte order mark, or by a first character below 256. */
-  private static Charset charsetOf(byte[] head) {
-    int first = head.length == Integer.BYTES ? ByteBuffer.wrap(head).getInt() : 0;
-    if (isStart(first)) {
-      return UTF_32BE;
-    }
-    return isStart(Integer.reverseBytes(first)) ? UTF_32LE : TextDecoder.charsetOf(head, UTF_8);
+  /** Returns the commands of a shell, which are typed in the charset of the terminal. */
+  public static InputLines ofCommands() {
+    return new InputLines(System.in, Terminals.charset(), MAX_COMMAND_CHARS, "", () -> {});
   }
 
-  private static boolean isStart(int codePoint) {
-    return codePoint == 0xFEFF || (codePoint > 0 && codePoint < 256);
+  /** Stops at a line break, because a short first line must not wait for the second. */
+  private void readMark() throws IOException {
+    int last = 0;
+    while (bytes.position() < TextDecoder.MAX_MARK_BYTES && last != '\n' && last != '\r') {
+      last = in.read();
+      if (last < 0) {
+        ended = true;
+        break;
+      }
+      bytes.put((byte) last);
+    }
+    byte[] head = Arrays.copyOf(bytes.array(), bytes.flip().limit());
+    decoder = TextDecoder.charsetOf(head, decoder.charset()).newDecoder();
   }
 
   /** Returns the number of the last line that was read, from 1. */
-  long number() {
+  public long number() {
     return number;
   }
 
@@ -106,10 +111,13 @@ final class InputLines {
    *
    * @throws RuntimeFailure.Invalid if it is too long or is not text
    */
-  Optional<String> next() throws IOException {
-    number++;
+  public Optional<String> next() throws IOException {
+    if (number++ == 0) {
+      readMark();
+    }
     if (afterCarriageReturn && peek() == '\n') {
       chars.get();
+      pastFirstLine = hadText;
     }
     if (peek() == '\uFEFF') {
       chars.get();
@@ -117,7 +125,9 @@ final class InputLines {
     var line = new StringBuilder();
     int next = read();
     for (; next >= 0 && next != '\n' && next != '\r'; next = read()) {
-      if (line.length() == maxChars) {
+      if (next == 0 && !pastFirstLine) {
+        throw notText(TextDecoder.ZERO_IN_FIRST_LINE);
+      } else if (line.length() == maxChars) {
         throw new RuntimeFailure.Invalid(
             "line %s has more than %s characters; split it".formatted(number, maxChars));
       }
@@ -125,27 +135,20 @@ final class InputLines {
     }
     afterCarriageReturn = next == '\r';
     if (next == MALFORMED) {
-      throw notText("is not valid %s text".formatted(decoder.charset()));
+      throw notText("is not valid %s text in line %s".formatted(decoder.charset(), number));
     }
-    if (next != END && hasWideLineEnd(line)) {
-      throw notText("ends with a zero byte, as UTF-16 or UTF-32 without a byte order mark does");
+    // In little-endian text, the zero of the line break follows it.
+    if (!pastFirstLine && next != END && hasArrived() && peek() == 0) {
+      throw notText(TextDecoder.ZERO_IN_FIRST_LINE);
     }
+    hadText |= !line.isEmpty();
+    // A CR alone may be half of a character in UTF-16.
+    pastFirstLine |= hadText && next == '\n';
     return next == END && line.isEmpty() ? Optional.empty() : Optional.of(line.toString());
-  }
-
-  /**
-   * Returns true if the line end that was just read has a zero before or after it, and its line has
-   * the control characters that the upper bytes of most alphabets look like.
-   */
-  private boolean hasWideLineEnd(StringBuilder line) throws IOException {
-    boolean zeroBefore = !line.isEmpty() && line.charAt(line.length() - 1) == 0;
-    return (zeroBefore || (hasArrived() && peek() == 0))
-        && line.chars().filter(each -> each < '\t').count() > (zeroBefore ? 1 : 0);
   }
 
   private RuntimeFailure notText(String reason) {
     return new RuntimeFailure.Invalid(
-        "line %s of stdin %s; convert it to UTF-8, for example with iconv, or use --binary"
-            .formatted(number, reason));
+        "stdin %s; convert it to UTF-8, for example with iconv%s".formatted(reason, alternative));
   }
 }
