@@ -43,7 +43,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("services", "json", "internal.files", "internal.exit", "internal.values"),
           Set.of("records", "program", "internal.heap", "internal.schemas"),
           Set.of("internal.records", "internal.retries", "internal.objects"),
-          Set.of("internal.libraries"));
+          Set.of("internal.libraries", "internal.text"));
 
   private final String root;
 

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.settings.TextDecoder;
+import io.cusinart.core.internal.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

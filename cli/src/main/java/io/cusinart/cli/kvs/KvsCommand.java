@@ -11,7 +11,7 @@ import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.InputLines;
 import io.cusinart.cli.terminal.TextInput;
 import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.settings.TextDecoder;
+import io.cusinart.core.internal.text.TextDecoder;
 import io.cusinart.sharding.BackupFile;
 import java.io.IOException;
 import java.io.PrintWriter;

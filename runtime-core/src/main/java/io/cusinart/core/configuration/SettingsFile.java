@@ -1,8 +1,8 @@
 package io.cusinart.core.configuration;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.text.TextDecoder;
 import io.cusinart.core.settings.ClusterToml;
-import io.cusinart.core.settings.TextDecoder;
 import io.cusinart.core.settings.WrongSettingsException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.cusinart.core.security;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.settings.TextDecoder;
+import io.cusinart.core.internal.text.TextDecoder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;

@@ -2,7 +2,7 @@ package io.cusinart.core.internal.code;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.cusinart.core.settings.TextDecoder;
+import io.cusinart.core.internal.text.TextDecoder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.cusinart.core.settings;
+package io.cusinart.core.internal.text;
 
 import io.cusinart.api.RuntimeFailure;
 import java.io.ByteArrayInputStream;
