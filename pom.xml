@@ -67,7 +67,6 @@
 
     <!-- Benchmarks -->
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jmh.version>1.37</jmh.version>
 
     <!-- Tests -->
     <junit.version>6.1.3</junit.version>
@@ -311,11 +310,6 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

@@ -35,8 +35,6 @@ final class SizesTest {
 
   private static final Map<String, Exemption> LARGE_RECORDS =
       Map.of(
-          "io.cusinart.benchmarks.serialization.BenchmarkValues.Order",
-          new Exemption(9, "a component of each type that the measurement names"),
           "io.cusinart.core.health.LoadReport",
           new Exemption(12, "one reading of one node, flat because it rides on every other result"),
           "io.cusinart.core.protocol.Request.RunTask",

@@ -75,12 +75,11 @@ public final class FilesCommand implements Runnable {
           ROW, each.name(), each.state(), each.chunks(), each.missing(), free, leased + foreign);
     }
     for (StoreStatus.NodeLine each : status.nodes()) {
-      String shortage = each.shortage();
-      if (shortage != null && !shortage.isEmpty()) {
+      if (!each.shortage().isEmpty()) {
         out.printf(
             "%s is full: %s; %s%n",
             each.name(),
-            HealthIssue.oneLine(shortage, 200),
+            HealthIssue.oneLine(each.shortage(), 200),
             LeasedSpace.adviseOnFullDisk(each.leasedBytes(), "enlarge its disk"));
       }
     }

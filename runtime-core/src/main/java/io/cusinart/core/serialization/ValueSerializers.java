@@ -1,12 +1,13 @@
 package io.cusinart.core.serialization;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.text.TextDecoder;
 import io.cusinart.core.program.ValueSerializer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -90,14 +91,14 @@ final class ValueSerializers {
         // The JDK's cache would keep the jar open after its build has been unloaded.
         connection.setUseCaches(false);
         try (InputStream in = connection.getInputStream()) {
-          new String(in.readAllBytes(), UTF_8)
+          TextDecoder.decodeFile(url.toString(), in.readAllBytes())
               .lines()
-              .map(line -> line.replaceAll("#.*|\\uFEFF", "").strip())
+              .map(line -> line.replaceAll("#.*", "").strip())
               .filter(name -> !name.isEmpty())
               .forEach(names::add);
         }
       }
-    } catch (IOException failed) {
+    } catch (IOException | RuntimeFailure.Invalid failed) {
       throw UnsupportedTypeException.withCause(RESOURCE + " cannot be read", failed);
     }
     return names;

@@ -94,7 +94,7 @@ final class CsvRecords extends Spliterators.AbstractSpliterator<CsvRecord> {
     return only;
   }
 
-  /** Gives the records a header that is smaller to store, but unknown to earlier releases. */
+  /** Gives the records a header that is smaller to store. */
   void encodeHeaderOnce() {
     header = header.isEmpty() ? header : new IndexedNames.EncodedOnce(header);
   }
@@ -251,7 +251,7 @@ final class CsvRecords extends Spliterators.AbstractSpliterator<CsvRecord> {
     records++;
     quoteCheck.ifPresent(check -> check.checkValid(row));
     updateScanner();
-    // Nodes of all releases must agree on the first place at which a table can be divided.
+    // All nodes must agree on the first place at which a table can be divided.
     if (!pastBeginning && (titleCheck.isEmpty() || records == TitleCheck.MAX_CHECKED_RECORDS)) {
       leaveBeginning();
     }
