@@ -136,7 +136,7 @@ final class CsvInput {
   }
 
   private Optional<Line> nextLine() {
-    return readLine().map(Line::withoutMark);
+    return readLine().map(lines::requireText).map(Line::withoutMark);
   }
 
   /** Returns a line that begins within quotes, where a byte order mark belongs to the field. */

@@ -113,7 +113,7 @@ final class FieldScanner {
         if (each == '\n' || each == '\r') {
           ascii = (allBits & HIGH_BITS) == 0;
           return count == width - 1 ? finish(buffer, from, at) : DECLINED;
-        } else if (each == QUOTE && hasQuotes && !passQuote(buffer, from, at)) {
+        } else if (each == 0 || (each == QUOTE && hasQuotes && !passQuote(buffer, from, at))) {
           return DECLINED;
         }
       }

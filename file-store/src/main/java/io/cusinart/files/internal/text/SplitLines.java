@@ -84,12 +84,25 @@ final class SplitLines extends Spliterators.AbstractSpliterator<SplitLines.Line>
   @Override
   public boolean tryAdvance(Consumer<? super Line> action) {
     Line written = nextLine().orElse(null);
-    Line line = written == null ? null : written.withoutMark();
+    Line line = written == null ? null : requireText(written).withoutMark();
     if (line == null || (line.text().isEmpty() && line.end().isEmpty())) {
       return false;
     }
     action.accept(line);
     return true;
+  }
+
+  /**
+   * Refuses a line of one zero, which is the rest of a line break in UTF-16. Windows PowerShell
+   * appends such text to any file, and it is often valid UTF-8.
+   */
+  Line requireText(Line line) {
+    if (line.text().equals("\0")) {
+      throw new RuntimeFailure.Invalid(
+          "%s has a line of one zero byte, as it would if UTF-16 was appended to it; save all of it as UTF-8, or read it with open"
+              .formatted(decoder.name()));
+    }
+    return line;
   }
 
   /** Returns the next line, with its byte order mark. */

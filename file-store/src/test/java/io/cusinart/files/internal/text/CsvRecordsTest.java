@@ -130,6 +130,13 @@ final class CsvRecordsTest {
   }
 
   @Test
+  void appendedUtf16IsRefusedEvenIfItsRowsHaveTheRightWidth() {
+    String appended = new String("x\r\ny\r\n".getBytes(UTF_16LE), UTF_8);
+
+    assertRefused("name\r\nfirst\r\n" + appended, "UTF-16 was appended");
+  }
+
+  @Test
   void fuzzedTablesGiveRecordsOrAnError() throws InterruptedException {
     Fuzz.of("files-text", RuntimeFailure.Invalid.class, input -> recordsOf(input, DEFAULT))
         .repeatably(3_000);

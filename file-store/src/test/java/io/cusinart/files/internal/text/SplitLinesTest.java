@@ -129,6 +129,13 @@ final class SplitLinesTest {
   }
 
   @Test
+  void appendedUtf16IsRefused() {
+    for (String appended : List.of("a\r\nb\r\n", "a\n")) {
+      assertRefused(join(TWO_LINES, appended.getBytes(UTF_16LE)), "UTF-16 was appended");
+    }
+  }
+
+  @Test
   void allMembersOfGzipAreRead() {
     byte[] member = gzip(TWO_LINES);
     byte[] empty = join(Collections.nCopies(20_000, gzip(new byte[0])).toArray(byte[][]::new));
