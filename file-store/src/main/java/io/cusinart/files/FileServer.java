@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.membership.Release14;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
 import io.cusinart.files.internal.chunks.ChunkFiles;
@@ -75,7 +76,7 @@ final class FileServer implements AutoCloseable {
                 state.isLeaving(),
                 state.findings().withDiskFault(chunks.findFault().orElse(null)),
                 files.measureSpace().describeShortage(),
-                /* readsPacks= */ true);
+                Release14.READS_PACKS);
     FileStore store = FileStore.serve(node, settings.timing(), chunks, report);
     parts.push(store::close);
     var keys = new AccessKeys(store.directory(), settings, data.map(FileServer::credentialsFileOf));

@@ -164,12 +164,6 @@ public final class NodeManager implements NodeDirectory {
     return Optional.ofNullable(leases.get(incarnation));
   }
 
-  /** Returns whether an incarnation is known and has announced a member role. */
-  public synchronized boolean hasRole(long incarnation, String role) {
-    Entry known = entries.get(incarnation);
-    return known != null && known.node().roles().contains(role);
-  }
-
   /** Returns whether any known node has announced a member role. */
   public synchronized boolean anyHasRole(String role) {
     return entries.values().stream().anyMatch(each -> each.node().roles().contains(role));

@@ -2,6 +2,7 @@ package io.cusinart.core.membership;
 
 import io.cusinart.core.settings.NodeSettings;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -9,8 +10,27 @@ import java.util.stream.Stream;
  * The answers that nodes and programs of release 14 still ask for. They take silence for an older
  * peer, whereas this release relies on the {@linkplain ProtocolPolicy protocol number}. Release 16
  * deletes this class with its uses. Pure.
+ *
+ * <p>These answers go with it. They cannot be here, because their class names are protocol, or
+ * because they are one case of another decision:
+ *
+ * <ul>
+ *   <li>the tasks {@code CapacityProbe.CheckPack}, {@code Steps.KeyOf}, {@code WorkerVersions} and
+ *       {@code FileDatasets.RecordReader}, with their fingerprints;
+ *   <li>the digest in {@code ReplicaRequest.read}, the token in the reply to {@code Describe}, and
+ *       the reply to a refused save in {@code EntityStore.propose};
+ *   <li>{@code TimeFormatHeader}, once UTC is the default of shared results;
+ *   <li>a build without its environment in {@code BuildNegotiation}, and a request for a lease
+ *       without a number in {@code LeaseTable}.
+ * </ul>
  */
 public final class Release14 {
+
+  /** The magics with which release 14 opens the streams of some protocols, by their names. */
+  public static final Map<String, Integer> STREAM_MAGICS = Map.of("state", (int) 'R');
+
+  /** Unless all reports of the file store say this, release 14 does not pack small objects. */
+  public static final boolean READS_PACKS = true;
 
   /** Every member of release 14 has this role, whatever its settings, and no earlier one has. */
   private static final String SHARED_COMPUTATIONS = "cusinart-shared-computations";

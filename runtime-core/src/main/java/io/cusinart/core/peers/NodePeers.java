@@ -1,6 +1,7 @@
 package io.cusinart.core.peers;
 
 import io.cusinart.core.membership.ClusterMembership;
+import io.cusinart.core.membership.Release14;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
@@ -77,7 +78,7 @@ public final class NodePeers implements Peers {
           "the protocol [%s] is registered on this node; close that registration first"
               .formatted(name));
     }
-    Integer former = StreamOpening.FORMER.get(name);
+    Integer former = Release14.STREAM_MAGICS.get(name);
     if (former != null) {
       formerMagics.put(
           name,

@@ -1,13 +1,13 @@
 package io.cusinart.core.peers;
 
 import io.cusinart.api.NodeId;
+import io.cusinart.core.membership.Release14;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.util.Map;
 
 /**
  * The first message of a stream between two nodes. Immutable.
@@ -21,13 +21,7 @@ record StreamOpening(long to, PeerId from, String protocol) {
   /** Magic of the streams of all protocols. */
   static final int MAGIC = 'P';
 
-  /**
-   * The further magics with which release 14 opens the streams of some protocols. Such a stream
-   * begins with the receiver's incarnation only.
-   */
-  static final Map<String, Integer> FORMER = Map.of("state", (int) 'R');
-
-  /** The sender of a stream of a {@link #FORMER} protocol. */
+  /** The sender of a stream with one of the {@link Release14#STREAM_MAGICS}, which names none. */
   static final PeerId UNNAMED = new PeerId(new NodeId("unnamed"), 0);
 
   private static final int TO = 1;
@@ -36,7 +30,7 @@ record StreamOpening(long to, PeerId from, String protocol) {
   private static final int PROTOCOL = 4;
 
   boolean isFormer() {
-    return FORMER.containsKey(protocol);
+    return Release14.STREAM_MAGICS.containsKey(protocol);
   }
 
   byte[] toBytes() {
@@ -73,7 +67,7 @@ record StreamOpening(long to, PeerId from, String protocol) {
     return new StreamOpening(to, new PeerId(new NodeId(name), from), protocol);
   }
 
-  /** Reads the opening of a stream of a {@link #FORMER} protocol. */
+  /** Reads an opening of release 14 that has only the receiver's incarnation. */
   static StreamOpening readFormer(String protocol, ByteBuf bytes) {
     long to = bytes.readableBytes() == Long.BYTES ? bytes.readLong() : 0;
     return new StreamOpening(to, UNNAMED, protocol);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HangReports {
 
-  /** The wait for an answer, which workers of earlier releases do not give. */
+  /** The wait for an answer, which a paused or unreachable worker does not give. */
   private static final long ANSWER_NANOS = 2_000_000_000L;
 
   /** A warning that waits for the place of its input. */
