@@ -48,7 +48,7 @@ final class StatusCommandTest {
   @Test
   void statusShowsTheNumberOfStuckTasksOfANode() {
     assertThat(lastLine(0))
-        .matches("node-1 +h:1 +up +50% +10/100 MB +3 +2 +42 +- +earlier +leads membership gpu");
+        .matches("node-1 +h:1 +up +50% +10/100 MB +3 +2 +42 +- +unknown +leads membership gpu");
     assertThat(lastLine(3)).endsWith("leads membership stuck tasks: 3 gpu");
   }
 
