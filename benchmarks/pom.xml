@@ -14,7 +14,6 @@
 
   <properties>
     <pekko.modules.version>${pekko.command.version}</pekko.modules.version>
-    <integration.tests.required>true</integration.tests.required>
     <test.forks>2</test.forks>
     <skipTests>${skip.commands.tests}</skipTests>
   </properties>
