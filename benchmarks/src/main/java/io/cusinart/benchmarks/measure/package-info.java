@@ -1,4 +1,4 @@
-/** What all benchmarks share: their JVMs and turns, their results, and the formats of these. */
+/** The common parts of all benchmarks: their JVMs, turns, results and report formats. */
 @NullMarked
 package io.cusinart.benchmarks.measure;
 
