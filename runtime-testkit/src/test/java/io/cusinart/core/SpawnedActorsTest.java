@@ -202,7 +202,7 @@ final class SpawnedActorsTest {
 
   @Test
   @Tag("slow")
-  void callThatTimesOutAlsoFailsThoseBehindIt() {
+  void callThatTimesOutFailsAlone() {
     var options = ActorOptions.DEFAULT.withTimeout(Duration.ofSeconds(3));
     try (var log = engine.spawn(_ -> new Log("slow"), options)) {
       var endless =
@@ -215,8 +215,8 @@ final class SpawnedActorsTest {
       assertThatThrownBy(() -> Stages.join(endless))
           .isInstanceOf(RuntimeFailure.Indeterminate.class)
           .hasMessageContaining("ActorOptions.withTimeout");
-      assertThatThrownBy(() -> Stages.join(behind)).isInstanceOf(RuntimeFailure.Unavailable.class);
-      assertThat(log.<List<Integer>>call(each -> each.entries)).isEmpty();
+      assertThat(Stages.join(behind)).isTrue();
+      assertThat(log.<List<Integer>>call(each -> each.entries)).containsExactly(1);
     }
   }
 

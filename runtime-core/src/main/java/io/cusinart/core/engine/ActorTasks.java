@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.Delivery;
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.NamedComputation;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
@@ -31,6 +33,9 @@ import java.util.function.Supplier;
  */
 final class ActorTasks {
   private static final Options ONCE = Options.DEFAULT.withDelivery(Delivery.atMostOnce());
+
+  /** Keeps a chain of calls and of the tasks that they submit from growing deeper for ever. */
+  private static final int MAX_DEPTH_OF_CALLS = 16;
 
   /** The origin and the depth of nesting that a task gets from its caller. */
   record Context(Origin origin, int depth) {}
@@ -62,6 +67,20 @@ final class ActorTasks {
     return new Context(requireNonNullElse(origin, Origin.NONE), NestedTasks.depthBelow(body));
   }
 
+  /**
+   * Returns the context of a call. A call adds no depth, but passes on that of its caller, so that
+   * the tasks which the actor submits are deeper than those that wait for it.
+   */
+  Context captureContextOfCall(boolean closes) {
+    CallingBody body = BodyThreads.caller();
+    Submitters submitters = engine.get().submitters;
+    // The end of an actor waits for its tells, so it must know whether another actor waits for it.
+    Origin origin = closes ? submitters.captureOrigin(body) : submitters.captureOriginOfCall(body);
+    return new Context(
+        requireNonNullElse(origin, Origin.NONE),
+        body == null ? 0 : Math.min(body.depth(), MAX_DEPTH_OF_CALLS));
+  }
+
   /** Submits a factory, which waits for a processor and for its declared memory like any task. */
   PendingTask submitFactory(
       ActorTask.Spawn task,
@@ -78,12 +97,8 @@ final class ActorTasks {
   }
 
   /** Submits a task for actors that exist, which does not wait for a processor. */
-  <R> void submitTo(
-      NodeId node,
-      ActorTask<R> task,
-      Context context,
-      Duration timeout,
-      Consumer<Outcome<R>> sink) {
+  <R, T extends DistributedComputation<Boolean, R> & NamedComputation> void submitTo(
+      NodeId node, T task, Context context, Duration timeout, Consumer<Outcome<R>> sink) {
     var _ =
         submit(
             task,
@@ -98,8 +113,8 @@ final class ActorTasks {
     calls.incrementAndGet();
   }
 
-  private <R> PendingTask submit(
-      ActorTask<R> task,
+  private <R, T extends DistributedComputation<Boolean, R> & NamedComputation> PendingTask submit(
+      T task,
       Origin origin,
       ComputationCost cost,
       Options options,

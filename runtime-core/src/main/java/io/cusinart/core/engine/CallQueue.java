@@ -24,6 +24,7 @@ final class CallQueue<C extends CallQueue.Call> {
 
   private final Deque<C> calls = new ArrayDeque<>(1);
   private int batchLimit = MAX_BATCH_CALLS;
+  private int sizeAtLastBatch;
   private boolean sending;
 
   /** Adds a call. Returns true if nothing is being sent, so that the caller must start. */
@@ -32,10 +33,6 @@ final class CallQueue<C extends CallQueue.Call> {
     boolean idle = !sending;
     sending = true;
     return idle;
-  }
-
-  synchronized boolean isEmpty() {
-    return calls.isEmpty();
   }
 
   /** Returns the calls to send, which stay in the queue. If there are none, sending has ended. */
@@ -53,7 +50,13 @@ final class CallQueue<C extends CallQueue.Call> {
       batch.add(call);
     }
     sending = !batch.isEmpty();
+    sizeAtLastBatch = calls.size();
     return batch;
+  }
+
+  /** Returns the calls of the batch in flight, and those that it had no room for. */
+  synchronized List<C> queuedAtLastBatch() {
+    return calls.stream().limit(sizeAtLastBatch).toList();
   }
 
   /** Removes the answered calls of a batch. The others are sent again, in a smaller batch. */

@@ -17,12 +17,16 @@ final class EngineShutdown {
   /** Time for which an aborted engine waits until the workers confirm its cancellations. */
   private static final Duration ABORT_TIMEOUT = Duration.ofMillis(300);
 
+  /** Time for which a closing engine tries to reach the worker of an actor. */
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(10);
+
   private final PendingTasks pendingTasks;
   private final CompletableFuture<JobServices> services;
   private final CompletableFuture<JobReporter> reporter;
   private final Duration cancelGrace;
   private final AtomicBoolean cancellationReported = new AtomicBoolean();
   private volatile boolean started;
+  private volatile boolean cancelled;
 
   /** Completes with the time of the abort. */
   private final CompletableFuture<Long> abortedNanos = new CompletableFuture<>();
@@ -40,9 +44,19 @@ final class EngineShutdown {
     this.cancelGrace = cancelGrace;
   }
 
+  /** Tests if the engine has cancelled its tasks. */
+  boolean hasCancelled() {
+    return cancelled;
+  }
+
   /** Returns whether the engine rejects new tasks. */
   boolean hasStarted() {
     return started;
+  }
+
+  /** Tests if a closing engine still repeats calls of an actor that it first sent at this time. */
+  boolean mayRetry(long startNanos) {
+    return !cancelled && System.nanoTime() - startNanos < RETRY_TIMEOUT.toNanos();
   }
 
   /** Closes the engine. Blocks, except on a thread that runs a task. */
@@ -71,6 +85,7 @@ final class EngineShutdown {
   }
 
   private void closeWithin(Duration timeout) {
+    awaitTells();
     if (!awaitEmpty(timeout)) {
       int open = pendingTasks.tasksOut();
       cancelAll();
@@ -89,8 +104,20 @@ final class EngineShutdown {
     }
   }
 
+  /** The wait ends because no tell is added, and each batch is answered or fails in time. */
+  private void awaitTells() {
+    var _ =
+        Polling.await(
+            Duration.ofDays(30),
+            POLL_INTERVAL,
+            () ->
+                abortedNanos.isDone()
+                    || !(services.isDone() && services.resultNow().actors().hasUnansweredTells()));
+  }
+
   /** Ends the jobs first, which would otherwise count their cancelled tasks as failures. */
   private void cancelAll() {
+    cancelled = true;
     var _ = reporter.thenAccept(JobReporter::cancelRunning);
     pendingTasks.cancelAll(Outcome.Cause.SUBMITTER_CLOSED);
   }

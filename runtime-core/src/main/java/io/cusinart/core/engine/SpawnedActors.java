@@ -9,12 +9,15 @@ import io.cusinart.api.actors.ActorOptions;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskScopes;
+import io.cusinart.core.execution.TellSenders;
+import io.cusinart.core.execution.Tells;
 import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.handles.SpawnedHandle;
 import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.internal.spawned.ActorHost;
 import io.cusinart.core.internal.spawned.ActorTask;
 import io.cusinart.core.jobs.JobReporter;
+import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
@@ -26,7 +29,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,8 +48,9 @@ final class SpawnedActors {
   private final ActorPlacer placer;
   private final ActorMonitor monitor;
   private final Map<Key, WeakReference<ActorProxy>> proxies = new WeakHashMap<>();
-  private final AtomicLong queuedBytes = new AtomicLong();
-  private final long maxQueuedBytes = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16);
+  final CallBudget budget = new CallBudget(Runtime.getRuntime().maxMemory());
+  private final ProgramTells program = new ProgramTells();
+  private final NodeManager nodes;
 
   SpawnedActors(
       KernelServices kernel,
@@ -58,6 +62,8 @@ final class SpawnedActors {
     this.tasks = new ActorTasks(engine);
     this.placer = new ActorPlacer(tasks, loads, new SplittableRandom());
     this.monitor = new ActorMonitor(kernel, tasks);
+    this.nodes = kernel.service(NodeManager.class);
+    var _ = kernel.provide(ProgramTells.class, program);
   }
 
   <T> ActorHandle<T> spawn(ActorHandle.Factory<T> factory, ActorOptions options) {
@@ -129,31 +135,76 @@ final class SpawnedActors {
   }
 
   /**
-   * Counts a call as unanswered. Blocks while the calls exceed their limit, unless this is the only
-   * one of its actor, so that a slow actor does not stop the others.
+   * Blocks while the calls of an actor exceed their limit. A caller for which an actor may be
+   * waiting has a higher limit, and waits only while the called actor replies.
    */
-  void admit(long bytes, BooleanSupplier isFirst) {
+  void admit(CallSender called) {
     requireOpen();
-    BooleanSupplier fits = () -> queuedBytes.get() < maxQueuedBytes || isFirst.getAsBoolean();
-    if (!fits.getAsBoolean()) {
-      Optional<CallingBody> body = Optional.ofNullable(BodyThreads.caller());
-      body.ifPresent(CallingBody::releaseSlot);
-      // The wait ends because each of the earlier calls has a timeout.
-      boolean admitted = Polling.await(Duration.ofDays(30), POLL_INTERVAL, fits);
-      body.ifPresent(CallingBody::reclaimSlot);
-      if (!admitted) {
-        throw new CancellationException("the waiting thread was interrupted");
-      }
+    if (called.account.hasRoom(false)) {
+      return;
     }
-    queuedBytes.addAndGet(bytes);
+    Optional<CallingBody> body = Optional.ofNullable(BodyThreads.caller());
+    boolean holdsActor = TellSenders.mayHoldActor();
+    BooleanSupplier fits = () -> called.account.hasRoom(holdsActor);
+    if (fits.getAsBoolean()) {
+      return;
+    }
+    body.ifPresent(CallingBody::releaseSlot);
+    // The wait ends because each of the earlier calls has a timeout.
+    boolean ended =
+        Polling.await(
+            Duration.ofDays(30),
+            POLL_INTERVAL,
+            () -> fits.getAsBoolean() || (holdsActor && called.isStalled()));
+    body.ifPresent(CallingBody::reclaimSlot);
+    if (!ended) {
+      throw new CancellationException("the waiting thread was interrupted");
+    }
+    if (holdsActor && called.isStalled() && !fits.getAsBoolean()) {
+      throw new RuntimeFailure.Unavailable(
+          "the unanswered calls of this node exceed %s MiB, a quarter of its heap; send fewer calls at once, or raise the heap"
+              .formatted(budget.maxBytesOfActors() >> 20),
+          Duration.ofSeconds(1));
+    }
   }
 
-  void release(long bytes) {
-    queuedBytes.addAndGet(-bytes);
+  /**
+   * Returns the tells of the calling thread's task, actor or program. Returns null on a thread that
+   * tasks share, such as one of the common pool.
+   */
+  @Nullable Tells tellsOfCaller(UserObjectCodec codec) {
+    Tells ofBody = TellSenders.ofCaller();
+    if (ofBody != null) {
+      return ofBody;
+    }
+    boolean shared =
+        tasks.engine().submitters.isOfShippedBuild(codec)
+            || (Thread.currentThread() instanceof ForkJoinWorkerThread
+                && kernel.findService(ActorHost.class).isPresent());
+    return shared ? null : program.tells;
   }
 
   boolean hasUnansweredCalls() {
-    return queuedBytes.get() > 0;
+    return !budget.isEmpty();
+  }
+
+  /** Tests if tells of this node's own program are unanswered. */
+  boolean hasUnansweredTells() {
+    return program.tells.hasUnanswered();
+  }
+
+  /** Tests if a batch that was first sent at this time may be sent again. */
+  boolean mayRetry(long startNanos) {
+    return isOpen() || tasks.engine().shutdown.mayRetry(startNanos);
+  }
+
+  boolean hasWorkerOf(ActorAddress actor) {
+    return kernel.membership().now().member(actor.worker().incarnation()).isPresent();
+  }
+
+  /** Returns the protocol number of an actor's worker; empty if that is not known yet. */
+  Optional<Integer> protocolOf(ActorAddress actor) {
+    return nodes.protocolOf(actor.worker().incarnation());
   }
 
   boolean isCalledFromItself(ActorAddress actor) {
@@ -168,13 +219,17 @@ final class SpawnedActors {
   }
 
   /** Has the actor's program print a warning, unless it repeats an earlier one. */
-  void warnOfTell(ActorAddress actor, Throwable failure) {
-    String text = "a tell to %s has failed: %s".formatted(actor, failure.getMessage());
+  void warnOfTell(ActorAddress actor, RuntimeFailure failure) {
+    String text = failure.getMessage();
+    String cause =
+        failure instanceof RuntimeFailure.ComputationFailed thrown
+            ? thrown.remoteType()
+            : failure.getClass().getSimpleName();
+    String kind = "tell to %s: %s".formatted(actor.type(), cause);
     kernel
         .findService(TaskScopes.class)
         .ifPresentOrElse(
-            worker ->
-                worker.warnProgram(actor.program().incarnation(), "tell to " + actor.type(), text),
+            worker -> worker.warnProgram(actor.program().incarnation(), kind, text),
             () -> reporter.warnOnce(text));
   }
 }

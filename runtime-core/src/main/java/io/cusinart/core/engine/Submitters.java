@@ -2,6 +2,8 @@ package io.cusinart.core.engine;
 
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskScope;
+import io.cusinart.core.execution.TellSenders;
+import io.cusinart.core.internal.context.ActorHeader;
 import io.cusinart.core.internal.context.ContextHeaders;
 import io.cusinart.core.internal.context.IsolationHeaders;
 import io.cusinart.core.internal.context.Propagators;
@@ -11,6 +13,7 @@ import io.cusinart.core.serialization.UserObjectCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,11 +93,37 @@ public final class Submitters {
               : Objects.requireNonNullElse(origin, Origin.NONE).withHeaders(programHeaders),
           propagators);
     }
+    Origin origin = body.originOfChildren();
+    UUID actor = TellSenders.actorOf(body);
+    return ofBody(
+        body,
+        actor == null ? origin : origin.withHeaders(ActorHeader.addAbove(origin.headers(), actor)));
+  }
+
+  /** Returns the origin of a call. It names no actor, so that the calls of many form one batch. */
+  @Nullable Origin captureOriginOfCall(@Nullable CallingBody body) {
+    if (body == null) {
+      return captureOrigin(null);
+    }
+    Origin origin = body.originOfChildren();
+    return ofBody(
+        body,
+        ActorHeader.isBelowActor(origin.headers())
+            ? origin.withHeaders(ActorHeader.removeAbove(origin.headers()))
+            : origin);
+  }
+
+  private @Nullable Origin ofBody(CallingBody body, Origin origin) {
     // A shipped build may run any code here, so it also decides which exceptions it accepts.
     TaskScope.Build build = body.build();
     return build == null
-        ? withContext(body.originOfChildren().withExceptions(exceptions), propagators)
-        : withContext(body.originOfChildren(), build.propagators(propagators));
+        ? withContext(origin.withExceptions(exceptions), propagators)
+        : withContext(origin, build.propagators(propagators));
+  }
+
+  /** Tests if a codec is neither the node's nor its program's. */
+  boolean isOfShippedBuild(UserObjectCodec codec) {
+    return !codec.equals(program.codecs().values()) && !codec.equals(own.values());
   }
 
   private static @Nullable Origin withContext(@Nullable Origin origin, Propagators propagators) {

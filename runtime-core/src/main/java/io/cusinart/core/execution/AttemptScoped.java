@@ -18,7 +18,7 @@ public interface AttemptScoped {
   /**
    * Gives up what was begun through this object and has not been finished, such as an object
    * without a commit. An attempt calls this after each of its tasks, and an actor or a node when it
-   * is closed. Does not block.
+   * is closed. Only the services of a node may block here.
    *
    * @return a message that names what is lost, and the fix; empty if nothing is
    */

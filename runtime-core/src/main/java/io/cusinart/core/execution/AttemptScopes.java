@@ -7,6 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The views of {@link AttemptScoped} services and the other resources that end with one attempt.
@@ -23,6 +25,12 @@ public final class AttemptScopes implements Registration {
 
   /** The scopes that own what the attempt's thread opens: these, or those of an actor it calls. */
   private volatile AttemptScopes owner = this;
+
+  /** The actor that has kept these scopes from the attempt of its factory, if any. */
+  private volatile @Nullable UUID actor;
+
+  /** Those of the running task or of the actor. Created on demand, since few have any. */
+  private volatile @Nullable Tells tells;
 
   /** Creates scopes without views. */
   public AttemptScopes() {}
@@ -80,18 +88,65 @@ public final class AttemptScopes implements Registration {
     return owner.open(service);
   }
 
+  /** Returns the actor that runs on the attempt's thread, if any. */
+  @Nullable UUID actor() {
+    return owner.actor;
+  }
+
+  /** Returns the tells of the task or actor that runs on the attempt's thread. */
+  Tells tells() {
+    Tells known = owner.tells;
+    return known != null ? known : owner.createTells();
+  }
+
+  private synchronized Tells createTells() {
+    Tells known = tells;
+    if (known == null) {
+      known = new Tells(true, TellSenders.actorAbove(BodyThreads.caller()) != null);
+      tells = known;
+      if (closed) {
+        known.close();
+      }
+    }
+    return known;
+  }
+
   /**
-   * Gives up what a task has left unfinished, unless the views outlast the attempt.
+   * Waits for the tells of a task, and gives up what it has left unfinished, unless the views
+   * outlast the attempt.
    *
    * @param completed whether the body has returned, and was not cancelled
-   * @throws RuntimeFailure.Invalid if the task has completed, and something is lost
+   * @throws RuntimeFailure if the task has completed, and a tell has failed or something is lost
    */
   public void onTaskEnd(boolean completed) {
+    if (tells != null) {
+      endTells(completed);
+    }
     if (!opened.isEmpty() && !viewsKept) {
       Optional<String> lost = abandonUnfinished();
       if (completed && lost.isPresent()) {
         throw failureOf(lost.get());
       }
+    }
+  }
+
+  private void endTells(boolean awaited) {
+    Tells ending = tells;
+    if (ending == null || viewsKept) {
+      return;
+    }
+    Optional<RuntimeFailure> failure = Optional.empty();
+    try {
+      if (awaited) {
+        UUID above = TellSenders.actorAbove(BodyThreads.caller());
+        failure = ending.finish(above, above != null);
+      }
+    } finally {
+      ending.close();
+      tells = null;
+    }
+    if (failure.isPresent()) {
+      throw failure.get();
     }
   }
 
@@ -109,6 +164,9 @@ public final class AttemptScopes implements Registration {
   @Override
   public void close() {
     Set<Runnable> actions = takeEndActions();
+    if (tells != null) {
+      endTells(false);
+    }
     if (!actions.isEmpty()) {
       actions.forEach(Runnable::run);
     }
@@ -131,6 +189,28 @@ public final class AttemptScopes implements Registration {
     /** Makes these the views of the calling thread's attempt, which runs calls of the actor. */
     public void useForCaller() {
       BodyThreads.scopesOfCaller().ifPresent(calls -> calls.owner = AttemptScopes.this);
+    }
+
+    /** Makes the factory's thread, and the later calls, tell and submit on behalf of this actor. */
+    public void assignTo(UUID id) {
+      actor = id;
+      tells = new Tells(false, true);
+    }
+
+    /**
+     * Waits for the tells of the factory while their actors reply, and throws the first failure.
+     */
+    public void requireTellsOfFactory() {
+      tells()
+          .finish(actor, true)
+          .ifPresent(failure -> {
+            throw failure;
+          });
+    }
+
+    /** Waits for the tells of an actor that was closed, and returns the first failure. */
+    public Optional<RuntimeFailure> finishTells() {
+      return tells().finish(actor, TellSenders.actorAbove(BodyThreads.caller()) != null);
     }
 
     /** Gives up what is unfinished, and throws {@link RuntimeFailure.Invalid} if that loses any. */

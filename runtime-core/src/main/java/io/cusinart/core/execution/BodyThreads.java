@@ -3,6 +3,8 @@ package io.cusinart.core.execution;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.protocol.Reply;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +83,7 @@ public final class BodyThreads {
   /**
    * Keeps the result of the calling body from being stored if its task is going to fail.
    *
-   * @throws RuntimeFailure.Invalid if the body has left something unfinished
+   * @throws RuntimeFailure if a tell of the body has failed, or it has left something unfinished
    */
   public static void requireFinished() {
     scopesOfCaller().ifPresent(scopes -> scopes.onTaskEnd(true));
@@ -91,6 +93,21 @@ public final class BodyThreads {
     return BODY.get() instanceof TaskAttempt attempt
         ? Optional.of(attempt.body().views)
         : Optional.empty();
+  }
+
+  /** Takes a lock. If the calling body must wait for it, other tasks may run meanwhile. */
+  public static void lockWithoutSlot(Lock lock) throws InterruptedException {
+    // Unlike tryLock(), this respects the order of a fair lock.
+    if (lock.tryLock(0, TimeUnit.NANOSECONDS)) {
+      return;
+    }
+    Optional<CallingBody> body = Optional.ofNullable(BODY.get());
+    body.ifPresent(CallingBody::releaseSlot);
+    try {
+      lock.lockInterruptibly();
+    } finally {
+      body.ifPresent(CallingBody::reclaimSlot);
+    }
   }
 
   /** Describes an exception as if the body that the calling thread runs had thrown it. */

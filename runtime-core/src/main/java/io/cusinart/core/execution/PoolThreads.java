@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * creator, which shows the threads that the bodies have started.
  */
 final class PoolThreads {
-  private static final String PREFIX = "cusinart-";
+  static final String PREFIX = "cusinart-";
 
   private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private final ThreadGroup cpuGroup;

@@ -2,7 +2,6 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeId;
-import io.cusinart.api.Priority;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.protocol.Origin;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Everything that may run a user's code happens on the thread of the worker pool; see {@link
  * AttemptBody}. The user's code sees the attempt as its {@link TaskContext}.
  */
-final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, CallingBody {
+final class TaskAttempt implements Runnable, TaskContext, QueuedAttempt, CallingBody {
 
   /** A listener that is called when an attempt has ended, before its last reply is sent. */
   interface EndListener {
@@ -142,8 +141,8 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     replies.send(reply);
   }
 
-  /** Returns the request that this attempt carries out. */
-  Request.RunTask task() {
+  @Override
+  public Request.RunTask task() {
     return task;
   }
 
@@ -305,21 +304,6 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   /** Returns the class name of the computation. */
   String computationName() {
     return body.computationName();
-  }
-
-  @Override
-  public Priority priority() {
-    return task.priority();
-  }
-
-  @Override
-  public long predictedNanos() {
-    return task.predictedNanos();
-  }
-
-  @Override
-  public long program() {
-    return task.originOrNone().programOf(id());
   }
 
   /** Tests if the deadline has passed. */

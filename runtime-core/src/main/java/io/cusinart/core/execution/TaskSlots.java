@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * coordination between them. Proof: consider the deepest task that may not start. It can only be
  * held back by waiting bodies of its own depth. These wait for deeper tasks, all of which may
  * start.
+ *
+ * <p>The calls of spawned actors always may start, and do not count when they wait. The bodies at
+ * the limit may be waiting for an actor, so the tasks of actors have a limit that is twice as high.
  */
 final class TaskSlots<E extends NestedQueue.Entry> {
 
@@ -35,6 +38,7 @@ final class TaskSlots<E extends NestedQueue.Entry> {
 
   private final NestedQueue<E> queue;
   private final IntPredicate mayStart = this::mayStart;
+  private final IntPredicate hasReserve = depth -> waitingAt(depth) < 2 * maxWaiting(depth);
   private int maxWaiting;
   private int slots;
   private int running;
@@ -127,6 +131,7 @@ final class TaskSlots<E extends NestedQueue.Entry> {
     E next = null;
     if (running < slots) {
       next = queue.poll(mayStart);
+      next = next != null ? next : pollFromReserve();
     } else if (running < slots + spare) {
       next = queue.poll(depth -> depth > 0 && mayStart(depth));
     }
@@ -137,10 +142,19 @@ final class TaskSlots<E extends NestedQueue.Entry> {
     return next;
   }
 
+  private @Nullable E pollFromReserve() {
+    E next = queue.findBelowActor(hasReserve);
+    return next != null && queue.remove(next) ? next : null;
+  }
+
   /** Returns how many tasks could start now. */
   int startable() {
     int free = slots - running;
-    return free <= 0 || queue.size() == 0 ? 0 : Math.min(free, queue.sizeWhere(mayStart));
+    if (free <= 0 || queue.size() == 0) {
+      return 0;
+    }
+    int ready = queue.sizeWhere(mayStart);
+    return ready == 0 && queue.findBelowActor(hasReserve) != null ? 1 : Math.min(free, ready);
   }
 
   /** Tests if nested tasks wait while all slots are held. */
@@ -155,13 +169,20 @@ final class TaskSlots<E extends NestedQueue.Entry> {
 
   /** Releases the slot of a body that begins to wait for tasks. */
   void release(E task) {
+    countWaiting(task, 1);
+    running--;
+  }
+
+  private void countWaiting(E task, int change) {
+    if (task.callsActor()) {
+      return;
+    }
     int depth = task.depth();
     if (depth >= waiting.length) {
       waiting = Arrays.copyOf(waiting, Math.max(depth + 1, 2 * waiting.length));
     }
-    waiting[depth]++;
-    queue.countWaitingParent(task, 1);
-    running--;
+    waiting[depth] += change;
+    queue.countWaitingParent(task, change);
   }
 
   /**
@@ -174,8 +195,7 @@ final class TaskSlots<E extends NestedQueue.Entry> {
 
   /** Takes a slot for a body that no longer waits. */
   void reclaim(E task) {
-    waiting[task.depth()]--;
-    queue.countWaitingParent(task, -1);
+    countWaiting(task, -1);
     running++;
   }
 

@@ -291,6 +291,7 @@ final class WorkerPool {
     var self = new Worker(queue.threadShares().newMember());
     var slot = new Slot(self);
     var before = ThreadStateSnapshot.of(self.thread);
+    TellSenders.passToNewThreads();
     try {
       for (TaskAttempt next = awaitNext(self); next != null; next = awaitNext(self)) {
         try {

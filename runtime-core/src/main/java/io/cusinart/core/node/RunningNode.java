@@ -17,6 +17,7 @@ import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.internal.restarts.RestartGuard;
 import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.membership.NodeDirectory;
+import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.HealthIssue;
@@ -185,6 +186,7 @@ public final class RunningNode implements AutoCloseable {
     TaskMemory taskMemory =
         blocks.taskMemory(() -> rejoinState.live().kernel().execution().effectiveCpuThreads());
     rejoinState.services().provideBuiltIn(TaskMemory.class, taskMemory);
+    rejoinState.services().provideBuiltIn(NodeManager.class, rejoinState.nodes());
     node.engine.readLoadsWith(() -> node.current.components().views().view());
     node.engine.startServices(
         node.services, shared, rejoinState.services(), rejoinState.settings().worker());

@@ -44,8 +44,9 @@ public final class ContextHeaders {
 
   /** Returns the headers of the propagators, without those of the runtime. */
   public static Map<String, String> ofPropagators(Map<String, String> headers) {
+    Map<String, String> others = ActorHeader.removeAbove(inherited(headers));
     return IsolationHeaders.removeFrom(
-        StateHeader.removeFrom(AncestorKeys.removeFrom(TimedRun.removeFrom(inherited(headers)))));
+        StateHeader.removeFrom(AncestorKeys.removeFrom(TimedRun.removeFrom(others))));
   }
 
   /**

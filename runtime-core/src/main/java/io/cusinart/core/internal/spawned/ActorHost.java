@@ -11,6 +11,7 @@ import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.internal.spawned.ActorTask.Found;
 import io.cusinart.core.internal.spawned.ActorTask.Results;
 import io.cusinart.core.internal.spawned.ActorTask.Spawned;
+import io.cusinart.core.internal.spawned.NumberedCalls.Answer;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.Membership;
@@ -36,6 +37,7 @@ public final class ActorHost {
   private final Membership membership;
   private final UserObjectCodec ownCodec;
   private final ActorCensus census;
+  private final BatchRunner batches;
   private final Map<UUID, HostedActor> actors = new ConcurrentHashMap<>();
 
   /** Creates the host of a worker with this heap, and with this codec for its own classes. */
@@ -43,6 +45,7 @@ public final class ActorHost {
     this.membership = membership;
     this.ownCodec = ownCodec;
     this.census = new ActorCensus(heapBytes);
+    this.batches = new BatchRunner(heapBytes);
     var _ = membership.onChange(_ -> endActorsOfEarlierIncarnations());
   }
 
@@ -62,10 +65,12 @@ public final class ActorHost {
             new HostedActor.Scope(self, program, request.restarts()),
             build == null ? ownCodec : build.codecs().values(),
             build);
+    actor.services.assignTo(request.id());
     actors.put(request.id(), actor);
     boolean created = false;
     try {
       Class<?> made = actor.create(request.factory(), task);
+      actor.services.requireTellsOfFactory();
       String type = nameOf(made);
       census.describe(
           request.id(), type, view.member(program).map(PeerId::toString).orElse("a program"));
@@ -92,10 +97,31 @@ public final class ActorHost {
     return type.isAnonymousClass() || type.isHidden() ? type.getName() : type.getSimpleName();
   }
 
+  /** Serves a caller of release 14. */
   Results call(ActorTask.Calls request, TaskContext task) throws InterruptedException {
-    HostedActor actor = actors.get(request.id());
-    Results results =
-        actor == null ? null : actor.call(request.calls(), task, () -> end(request.id()));
+    Results results = run(request.id(), request.calls(), task);
+    if (task.cancelled()) {
+      throw new InterruptedException("the calls were cancelled");
+    }
+    return results;
+  }
+
+  Answer call(NumberedCalls batch, TaskContext task) throws InterruptedException {
+    long own = incarnation();
+    if (batch.incarnation() != own) {
+      return Answer.of(new Results(own, List.of(), null), false);
+    }
+    HostedActor actor = actors.get(batch.id());
+    long program = actor == null ? 0 : actor.scope.program();
+    return batches.run(batch, program, task, () -> run(batch.id(), batch.calls(), task));
+  }
+
+  private Results run(UUID id, List<byte[]> calls, TaskContext task) throws InterruptedException {
+    HostedActor actor = actors.get(id);
+    Results results = actor == null ? null : actor.call(calls, task, () -> end(id));
+    if (actor != null && results != null) {
+      results = ClosingCall.awaitTells(actor, calls, results);
+    }
     return results == null || results.count() == 0
         ? new Results(incarnation(), List.of(), null)
         : results;
@@ -129,6 +155,7 @@ public final class ActorHost {
   /** Ends the actors of a program. Does not block. */
   public void endProgram(long program) {
     var _ = endAll(scope -> scope.program() == program);
+    batches.endProgram(program);
   }
 
   private void endActorsOfEarlierIncarnations() {

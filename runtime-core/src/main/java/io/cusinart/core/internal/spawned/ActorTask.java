@@ -78,6 +78,11 @@ public sealed interface ActorTask<R> extends DistributedComputation<Boolean, R>,
           flaw.type(), flaw.message(), flaw.stack(), objects == null ? null : objects.bytes());
     }
 
+    /** Returns this failure with a text after its message. */
+    public Failure withNote(String note) {
+      return new Failure(type, message + note, stack, exceptions);
+    }
+
     /** Returns the flaw that this failure was made of. */
     public Reply.Flaw toFlaw() {
       Payload objects = exceptions == null ? null : new Payload(exceptions);

@@ -40,7 +40,7 @@ final class HostedActor {
   private final UserObjectCodec codec;
   private final TaskScope.@Nullable Build build;
   private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
-  private final AttemptScopes.Kept services = BodyThreads.keepServices();
+  final AttemptScopes.Kept services = BodyThreads.keepServices();
   private final ReentrantLock turn = new ReentrantLock(true);
 
   /** Guarded by the turn. */
@@ -77,6 +77,7 @@ final class HostedActor {
    * Runs calls until one fails or the turn is over.
    *
    * @param onClose runs before a call closes the object
+   * @throws InterruptedException if no call has started
    */
   Results call(List<byte[]> calls, TaskContext task, Runnable onClose) throws InterruptedException {
     var values = new ArrayList<byte[]>();
@@ -86,7 +87,7 @@ final class HostedActor {
       boolean open = beginTurn();
       long startNanos = System.nanoTime();
       long bytes = 0;
-      while (open && object != null && values.size() < calls.size() && !task.cancelled()) {
+      while (open && object != null && values.size() < calls.size() && mayGoOn(task)) {
         byte[] call = calls.get(values.size());
         failure = call.length == 0 ? closeInTurn(onClose, values) : run(call, values);
         bytes += failure == null ? values.getLast().length : 0;
@@ -98,10 +99,16 @@ final class HostedActor {
     } finally {
       endTurn();
     }
-    if (task.cancelled()) {
-      throw new InterruptedException("the calls were cancelled");
-    }
     return new Results(scope.worker().incarnation(), values, failure);
+  }
+
+  /**
+   * Clears the interrupt status, which a call must not pass to the next one. A cancellation and the
+   * end of the actor set their flags before they interrupt the thread.
+   */
+  private synchronized boolean mayGoOn(TaskContext task) {
+    Thread.interrupted();
+    return !ended && !task.cancelled();
   }
 
   /** Runs one call and adds its result, or returns its failure. */
@@ -152,7 +159,7 @@ final class HostedActor {
 
   /** Waits for the turn. Returns false if the actor has ended. */
   private boolean beginTurn() throws InterruptedException {
-    turn.lockInterruptibly();
+    BodyThreads.lockWithoutSlot(turn);
     synchronized (this) {
       caller = Thread.currentThread();
       return !ended;
