@@ -124,6 +124,11 @@ public final class ProcessNetwork implements AutoCloseable {
     }
   }
 
+  /** Resets the connections that others have opened to this node. New ones are accepted. */
+  public void reset(String place) {
+    relays.getOrDefault(place, List.of()).forEach(ForwardingListener::cut);
+  }
+
   /** Refuses new connections to this node from now on. May be called more than once. */
   public void refuse(String place) {
     relays.getOrDefault(place, List.of()).forEach(ForwardingListener::refuse);

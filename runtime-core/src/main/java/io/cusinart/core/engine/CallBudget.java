@@ -24,8 +24,8 @@ final class CallBudget {
     return maxBytesOfActors;
   }
 
-  boolean isEmpty() {
-    return total == 0;
+  long totalBytes() {
+    return total;
   }
 
   /** The unanswered calls of one actor. */

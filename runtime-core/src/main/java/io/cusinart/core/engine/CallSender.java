@@ -12,7 +12,6 @@ import io.cusinart.core.serialization.UserObjectCodec;
 import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -29,6 +28,7 @@ final class CallSender implements Tells.Receiver {
 
   final CallBudget.Account account;
   private final SpawnedActors node;
+  private final WaitProbe probe;
   private final UserObjectCodec codec;
   private final ActorMonitor.Location location;
   private final CallQueue<QueuedCall> queue = new CallQueue<>();
@@ -49,6 +49,7 @@ final class CallSender implements Tells.Receiver {
   CallSender(
       SpawnedActors node, UserObjectCodec codec, ActorMonitor.Location location, Object proxy) {
     this.node = node;
+    this.probe = new WaitProbe(node);
     this.codec = codec;
     this.location = location;
     this.proxy = proxy;
@@ -60,10 +61,20 @@ final class CallSender implements Tells.Receiver {
     return location.address().id();
   }
 
-  @Override
-  public boolean isStalled() {
+  /** Tests if the batch in flight has had no reply for a while. */
+  boolean isStalled() {
+    return stalledBatch() != null;
+  }
+
+  private @Nullable CallBatch stalledBatch() {
     CallBatch batch = inFlight;
-    return batch != null && System.nanoTime() - batch.startNanos() > STALL_NANOS;
+    return batch != null && System.nanoTime() - batch.startNanos() > STALL_NANOS ? batch : null;
+  }
+
+  @Override
+  public boolean isBlocked() {
+    CallBatch batch = stalledBatch();
+    return batch != null && (isOnRelease14(batch.address()) || probe.isBlocked(batch));
   }
 
   @Override
@@ -80,14 +91,10 @@ final class CallSender implements Tells.Receiver {
   private boolean isOnRelease14(ActorAddress address) {
     Release known = release;
     if (known == null || !known.of().equals(address)) {
-      Optional<Integer> protocol = node.protocolOf(address);
-      if (protocol.isEmpty()) {
-        return false;
-      }
-      known = new Release(address, protocol.get() == 14);
+      known = node.protocolOf(address).map(each -> new Release(address, each == 14)).orElse(null);
       release = known;
     }
-    return known.is14();
+    return known != null && known.is14();
   }
 
   void add(QueuedCall call) {
@@ -203,13 +210,14 @@ final class CallSender implements Tells.Receiver {
   private @Nullable RuntimeFailure failureOfLast(
       CallBatch batch, Answer answer, OutcomeDecoder decoder) {
     ActorTask.Failure failure = answer.failure();
+    boolean tell = batch.calls().get(answer.count() - 1).tells() != null;
     if (answer.timedOut()) {
-      return unknown(batch, describeTimeout(batch));
+      RuntimeFailure late = unknown(batch, describeTimeout(batch));
+      return tell ? asFailureOfTell(late) : late;
     }
     if (failure == null) {
       return null;
     }
-    boolean tell = batch.calls().get(answer.count() - 1).tells() != null;
     String note = tell ? " (in a tell to %s)".formatted(batch.address()) : "";
     return decoder.cause(failure.withNote(note).toFlaw(), batch.address().node());
   }

@@ -85,7 +85,9 @@ final class EngineShutdown {
   }
 
   private void closeWithin(Duration timeout) {
-    awaitTells();
+    if (timeout.isPositive() && services.isDone()) {
+      awaitCalls(services.resultNow().actors(), timeout);
+    }
     if (!awaitEmpty(timeout)) {
       int open = pendingTasks.tasksOut();
       cancelAll();
@@ -104,15 +106,27 @@ final class EngineShutdown {
     }
   }
 
-  /** The wait ends because no tell is added, and each batch is answered or fails in time. */
-  private void awaitTells() {
-    var _ =
+  /**
+   * Waits for the tells of the node's program, and on a client for the other calls while their
+   * queues shrink. The wait ends because no call is added, and each batch has a timeout.
+   */
+  private void awaitCalls(SpawnedActors actors, Duration patience) {
+    boolean shrinks =
         Polling.await(
             Duration.ofDays(30),
             POLL_INTERVAL,
-            () ->
-                abortedNanos.isDone()
-                    || !(services.isDone() && services.resultNow().actors().hasUnansweredTells()));
+            () -> abortedNanos.isDone() || !actors.hasUnansweredTells());
+    while (shrinks
+        && !abortedNanos.isDone()
+        && actors.hasUnansweredCalls()
+        && !actors.isOnWorker()) {
+      long before = actors.budget.totalBytes();
+      shrinks =
+          Polling.await(
+              patience,
+              POLL_INTERVAL,
+              () -> abortedNanos.isDone() || actors.budget.totalBytes() < before || before == 0);
+    }
   }
 
   /** Ends the jobs first, which would otherwise count their cancelled tasks as failures. */

@@ -4,27 +4,46 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.AttemptScoped;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.Tells;
+import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.services.Registration;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 
 /** The tells of a node's own program, whose failures the end of the node reports. Thread-safe. */
 final class ProgramTells implements AttemptScoped {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
   final Tells tells = new Tells();
+  private final BooleanSupplier cancelled;
+
+  /** Creates the tells of a program, with a test of whether its engine has cancelled its tasks. */
+  ProgramTells(BooleanSupplier cancelled) {
+    this.cancelled = cancelled;
+  }
 
   @Override
   public Registration openScope() {
     throw new RuntimeFailure.Invalid("a task cannot use the tells of its worker's program");
   }
 
-  /** Waits for the tells so far, each of which has a timeout. */
+  /** Waits for the tells so far, each of which has a timeout, unless the engine has given up. */
   @Override
   public Optional<String> abandonUnfinished() {
-    try {
-      return (BodyThreads.isCurrent() ? tells.takeFailures() : tells.finish(null, false))
-          .map(RuntimeFailure::getMessage);
-    } catch (CancellationException _) {
-      return Optional.of("the thread was interrupted before all tells had run");
+    if (BodyThreads.isCurrent()) {
+      return tells.takeFailures().map(RuntimeFailure::getMessage);
     }
+    var _ =
+        Polling.await(
+            Duration.ofDays(30),
+            POLL_INTERVAL,
+            () -> !tells.hasUnanswered() || cancelled.getAsBoolean());
+    boolean unanswered = tells.hasUnanswered();
+    return tells
+        .takeFailures()
+        .map(RuntimeFailure::getMessage)
+        .or(() ->
+            Optional.of("the program has ended before all its tells had run")
+                .filter(_ -> unanswered));
   }
 }

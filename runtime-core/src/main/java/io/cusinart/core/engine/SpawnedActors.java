@@ -49,7 +49,7 @@ final class SpawnedActors {
   private final ActorMonitor monitor;
   private final Map<Key, WeakReference<ActorProxy>> proxies = new WeakHashMap<>();
   final CallBudget budget = new CallBudget(Runtime.getRuntime().maxMemory());
-  private final ProgramTells program = new ProgramTells();
+  private final ProgramTells program;
   private final NodeManager nodes;
 
   SpawnedActors(
@@ -63,6 +63,7 @@ final class SpawnedActors {
     this.placer = new ActorPlacer(tasks, loads, new SplittableRandom());
     this.monitor = new ActorMonitor(kernel, tasks);
     this.nodes = kernel.service(NodeManager.class);
+    this.program = new ProgramTells(() -> tasks.engine().shutdown.hasCancelled());
     var _ = kernel.provide(ProgramTells.class, program);
   }
 
@@ -179,13 +180,16 @@ final class SpawnedActors {
     }
     boolean shared =
         tasks.engine().submitters.isOfShippedBuild(codec)
-            || (Thread.currentThread() instanceof ForkJoinWorkerThread
-                && kernel.findService(ActorHost.class).isPresent());
+            || (Thread.currentThread() instanceof ForkJoinWorkerThread && isOnWorker());
     return shared ? null : program.tells;
   }
 
   boolean hasUnansweredCalls() {
-    return !budget.isEmpty();
+    return budget.totalBytes() > 0;
+  }
+
+  boolean isOnWorker() {
+    return kernel.findService(ActorHost.class).isPresent();
   }
 
   /** Tests if tells of this node's own program are unanswered. */

@@ -197,9 +197,7 @@ public final class AttemptScopes implements Registration {
       tells = new Tells(false, true);
     }
 
-    /**
-     * Waits for the tells of the factory while their actors reply, and throws the first failure.
-     */
+    /** Waits for the tells of the factory, and throws the first failure. */
     public void requireTellsOfFactory() {
       tells()
           .finish(actor, true)

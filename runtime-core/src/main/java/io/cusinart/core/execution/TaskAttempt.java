@@ -54,6 +54,7 @@ final class TaskAttempt implements Runnable, TaskContext, QueuedAttempt, Calling
   private @Nullable Thread thread;
   private volatile boolean cancelled;
   private volatile boolean fetching;
+  private volatile boolean waiting;
   volatile boolean timedOut;
   private long interruptedNanos;
   private @Nullable BatchCursor cursor;
@@ -434,6 +435,7 @@ final class TaskAttempt implements Runnable, TaskContext, QueuedAttempt, Calling
   public void releaseSlot() {
     BodySlot held = slot;
     if (held != null && runsOnCurrentThread()) {
+      waiting = true;
       held.release();
     }
   }
@@ -442,8 +444,14 @@ final class TaskAttempt implements Runnable, TaskContext, QueuedAttempt, Calling
   public void reclaimSlot() {
     BodySlot released = slot;
     if (released != null && runsOnCurrentThread()) {
+      waiting = false;
       released.reclaim();
     }
+  }
+
+  @Override
+  public boolean isWaiting() {
+    return waiting || tasksOut() > 0;
   }
 
   @Override

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * sender is a task, an actor or a program. Thread-safe.
  *
  * <p>An actor may be waiting for the sender, and then cannot run its tells. A sender for which that
- * is possible does not wait for that actor, and for others only while they reply.
+ * is possible does not wait for that actor, and stops waiting for another that is blocked.
  */
 public final class Tells {
   private static final long POLL_MILLIS = 50;
@@ -27,8 +27,8 @@ public final class Tells {
     /** Returns the id of the actor. */
     UUID id();
 
-    /** Tests if the actor has not replied for so long that it may be waiting for the sender. */
-    boolean isStalled();
+    /** Tests if a reply is overdue because the actor waits, possibly for the sender. */
+    boolean isBlocked();
 
     /** Tests if the tasks for which the actor waits can tell that by their headers. */
     boolean marksItsTasks();
@@ -227,7 +227,7 @@ public final class Tells {
     private boolean isOver(long awaited, boolean cautious) {
       synchronized (Tells.this) {
         return answered >= awaited
-            || ((cautious || (ofTask && !receiver.marksItsTasks())) && receiver.isStalled());
+            || ((cautious || (ofTask && !receiver.marksItsTasks())) && receiver.isBlocked());
       }
     }
 

@@ -189,6 +189,15 @@ public final class ProcessClusterExtension extends ClusterExtension {
     network(from, to).cutOneWay(from, to);
   }
 
+  /**
+   * Resets the connections that others have opened to a node, as a restarted firewall does. Data on
+   * its way is lost, and the nodes connect again.
+   */
+  public void reset(String node) {
+    fault("reset the connections to " + node, node);
+    running().processes().network().reset(node);
+  }
+
   /** Cuts a node from all others at once, like a pulled network cable. */
   public void isolate(String node) {
     fault("isolate " + node, node);

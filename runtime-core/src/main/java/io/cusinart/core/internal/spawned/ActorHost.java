@@ -141,6 +141,12 @@ public final class ActorHost {
     return new Found(membership.now().self().id(), incarnation(), present);
   }
 
+  boolean isWaiting(UUID id) {
+    HostedActor actor = actors.get(id);
+    CallingBody body = actor == null ? null : actor.runningBody();
+    return body != null && body.isWaiting();
+  }
+
   /** Tests if the calling thread runs a call of this actor. */
   public boolean isCalledFromItself(UUID id) {
     HostedActor actor = actors.get(id);

@@ -7,6 +7,7 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.api.actors.ActorHandle;
 import io.cusinart.core.execution.AttemptScopes;
 import io.cusinart.core.execution.BodyThreads;
+import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.internal.exit.ExitError;
 import io.cusinart.core.internal.spawned.ActorTask.Failure;
@@ -48,6 +49,7 @@ final class HostedActor {
 
   // Guarded by this object.
   private @Nullable Thread caller;
+  private @Nullable CallingBody body;
   private boolean ended;
 
   /** Creates an actor without an object, on the thread of a task that uses this build. */
@@ -162,6 +164,7 @@ final class HostedActor {
     BodyThreads.lockWithoutSlot(turn);
     synchronized (this) {
       caller = Thread.currentThread();
+      body = BodyThreads.caller();
       return !ended;
     }
   }
@@ -170,9 +173,15 @@ final class HostedActor {
     if (turn.isHeldByCurrentThread()) {
       synchronized (this) {
         caller = null;
+        body = null;
       }
       turn.unlock();
     }
+  }
+
+  /** Returns the body that has the turn, if any. */
+  synchronized @Nullable CallingBody runningBody() {
+    return body;
   }
 
   /** Tests if the calling thread runs a call of this actor. */
