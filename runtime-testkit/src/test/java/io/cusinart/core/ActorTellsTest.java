@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -127,6 +128,27 @@ final class ActorTellsTest {
   }
 
   @Test
+  @Tag("slow")
+  void actorThatTellsItselfBeyondItsLimitGetsAnExceptionAndLosesNothing() {
+    try (var counter = engine.spawn(_ -> new AtomicInteger())) {
+      var load = new byte[100_000];
+      int accepted =
+          counter.call(_ -> {
+            for (int sent = 0; ; sent++) {
+              try {
+                counter.tell(each -> each.addAndGet(Integer.signum(load.length)));
+              } catch (RuntimeFailure.Unavailable _) {
+                return sent;
+              }
+            }
+          });
+
+      assertThat(accepted).isPositive();
+      CLUSTER.await("all have run", () -> counter.<Integer>call(AtomicInteger::get) == accepted);
+    }
+  }
+
+  @Test
   void moreActorsWaitForOneThanTasksMay() {
     try (var bank = engine.spawn(_ -> new AtomicInteger(), SECOND)) {
       List<ActorHandle<Integer>> players =
@@ -183,23 +205,25 @@ final class ActorTellsTest {
   @Test
   void jobEndsAfterItsTellsAlsoFromThreadsOfItsTasks() {
     try (var counter = engine.spawn(_ -> new AtomicInteger(), FIRST)) {
-      DistributedComputation<Integer, Integer> tell =
-          (input, _) -> {
-            Runnable burst =
-                () -> numbers(100).forEach(_ -> counter.tell(AtomicInteger::incrementAndGet));
-            switch (input % 3) {
-              case 0 -> burst.run();
-              case 1 -> Thread.startVirtualThread(burst).join();
-              default ->
-                  numbers(100).parallelStream()
-                      .forEach(_ -> counter.tell(AtomicInteger::incrementAndGet));
+      DistributedComputation<String, String> tell =
+          (thread, _) -> {
+            Consumer<Integer> add = _ -> counter.tell(AtomicInteger::incrementAndGet);
+            switch (thread) {
+              case "own" -> numbers(20_000).forEach(add);
+              case "started" ->
+                  Thread.startVirtualThread(() -> numbers(20_000).forEach(add)).join();
+              default -> numbers(200).parallelStream().forEach(add);
             }
-            return input;
+            return thread;
           };
 
-      var _ = engine.mapAll(tell, numbers(30), ON_SECOND);
+      for (String thread : List.of("own", "started", "pooled")) {
+        var _ = engine.mapAll(tell, List.of(thread, thread), ON_SECOND);
 
-      assertThat(counter.<Integer>call(AtomicInteger::get)).isEqualTo(3_000);
+        assertThat(counter.<Integer>call(each -> each.getAndSet(0)))
+            .as(thread)
+            .isEqualTo(thread.equals("pooled") ? 400 : 40_000);
+      }
     }
   }
 

@@ -9,7 +9,6 @@ import io.cusinart.core.internal.spawned.ActorTask;
 import io.cusinart.core.internal.spawned.NumberedCalls.Answer;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
-import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -44,6 +43,7 @@ final class CallSender implements Tells.Receiver {
   private volatile @Nullable Release release;
 
   /** Keeps the proxy in the node's weak map, so that later handles use the same queue. */
+  @SuppressWarnings("unused") // only a strong reference
   private final Object proxy;
 
   CallSender(
@@ -108,8 +108,9 @@ final class CallSender implements Tells.Receiver {
     inFlight = null;
     List<QueuedCall> calls = queue.nextBatch();
     if (calls.isEmpty()) {
-      Reference.reachabilityFence(proxy);
-    } else if (location.hasEnded()) {
+      return;
+    }
+    if (location.hasEnded()) {
       failAll(0, location.failure(), location.failure());
     } else if (node.tasks.engine().shutdown.hasCancelled()) {
       failAll(0, notSent(CLOSED), notSent(CLOSED));
