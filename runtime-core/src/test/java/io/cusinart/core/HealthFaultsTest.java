@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
 import io.cusinart.api.TaskHandle;
 import io.cusinart.core.events.Event;
 import io.cusinart.core.membership.NodeDirectory;
+import io.cusinart.core.node.IncarnationListener;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.security.TestAuthority;
@@ -235,8 +237,14 @@ final class HealthFaultsTest {
       start(NodeSettings.defaults().withName("a").withSeeds(List.of(other.self().address())));
       awaitReady();
       await("b to see a up").atMost(SOON).until(() -> other.nodes().available().size() == 2);
+      var reported = new CompletableFuture<Boolean>();
+      var _ = node().running().onIncarnation(delayingRejoinUntil(reported));
       node().running().down();
-      awaitReason("member: the node is not a member of its cluster");
+      try {
+        awaitReason("member: the node is not a member of its cluster");
+      } finally {
+        reported.complete(true);
+      }
       await("a to be ready again")
           .atMost(Duration.ofSeconds(60))
           .until(() -> get("/ready").statusCode() == 200);
@@ -249,6 +257,19 @@ final class HealthFaultsTest {
             .containsSubsequence("joined a", "up a", "down a", "back a", "up a");
       }
     }
+  }
+
+  /** A node can otherwise rejoin between two probes. */
+  private static IncarnationListener delayingRejoinUntil(CompletableFuture<Boolean> released) {
+    return new IncarnationListener() {
+      @Override
+      public void began(NodeInfo self) {}
+
+      @Override
+      public void ended(NodeInfo self) {
+        released.join();
+      }
+    };
   }
 
   /** Turns red when load reports do not contain health issues, or other nodes do not keep them. */
