@@ -5,6 +5,8 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import java.io.Serializable;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link RuntimeFailure.Unavailable}: it has not run, and may be made again.
  * </ul>
  *
- * <p>A call cannot be cancelled. If a waiting thread is interrupted, it gets a {@link
- * java.util.concurrent.CancellationException}, and its call still runs.
+ * <p>Only a {@linkplain #read read} can be cancelled. If a waiting thread is interrupted, it gets a
+ * {@link java.util.concurrent.CancellationException}, and its call still runs.
  *
  * <p><b>End.</b> The actor ends when any of its handles is closed, when its program ends, or when
  * its worker leaves the cluster. Only {@link ActorOptions#withRestarts} replaces the object.
@@ -44,7 +46,10 @@ public interface ActorHandle<T> extends AutoCloseable {
    */
   @FunctionalInterface
   interface Factory<T> extends Serializable {
-    /** Returns the object, which need be neither serializable nor thread-safe. */
+    /**
+     * Returns the object, which need be neither serializable nor thread-safe. It may keep the
+     * context, whose deadline, cancellation and progress are later those of the running call.
+     */
     T create(TaskContext task) throws Exception;
   }
 
@@ -56,7 +61,7 @@ public interface ActorHandle<T> extends AutoCloseable {
    */
   @FunctionalInterface
   interface Call<T, R extends @Nullable Object> extends Serializable {
-    /** Runs on the actor's worker, while no other call does. */
+    /** Runs on the actor's worker, while no other call does, unless both are reads. */
     R apply(T actor) throws Exception;
   }
 
@@ -85,6 +90,30 @@ public interface ActorHandle<T> extends AutoCloseable {
 
   /** Like {@link #ask}, without a stage. If the call fails, the program prints a warning. */
   void tell(Action<? super T> action);
+
+  /** Like {@link #read(Call, Duration)}, with the timeout of the actor. */
+  <R extends @Nullable Object> CompletableFuture<R> read(Call<? super T, R> call);
+
+  /**
+   * Makes a call that does not change the object, and returns a future for its result. Does not
+   * block.
+   *
+   * <p>Reads run at the same time as other reads, but never during another kind of call. A read
+   * sees the earlier calls of this handle, and may see later ones. It is repeated if a connection
+   * breaks or the object is replaced.
+   *
+   * <p>Cancelling the future interrupts the read, and so does its timeout, after which the future
+   * fails with a {@link java.util.concurrent.CancellationException}. Neither affects another call.
+   *
+   * @param timeout includes the time for which the read waits; at most 30 days
+   */
+  <R extends @Nullable Object> CompletableFuture<R> read(Call<? super T, R> call, Duration timeout);
+
+  /**
+   * Returns a number that starts at 0, and grows when this handle finds that the object has been
+   * replaced. If it is the same before and after some calls, they have all reached one object.
+   */
+  int generation();
 
   /** Returns the worker on which this handle has last found the actor. */
   NodeId node();

@@ -47,7 +47,8 @@ public final class ActorOptions {
   /**
    * Returns a copy with which the factory runs again, up to this many times, when the actor's
    * worker has left the cluster. All handles then call the new object, which has lost the state of
-   * the old one. The node that has spawned the actor must still be running.
+   * the old one. A factory that fails is tried again until the timeout. The node that has spawned
+   * the actor must still be running.
    */
   public ActorOptions withRestarts(int count) {
     return new ActorOptions(tasks, memoryBytes, count);

@@ -11,8 +11,10 @@ import io.cusinart.core.internal.spawned.ActorTask;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +48,25 @@ final class ActorMonitor {
   private final Set<Location> watched = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean polling = new AtomicBoolean();
 
-  ActorMonitor(KernelServices kernel, ActorTasks tasks) {
+  /** The actors that this node restarts, until they end. */
+  private final Map<String, Location> spawned = new ConcurrentHashMap<>();
+
+  private final PeerClient<LocationMessage, LocationMessage> spawners;
+  private final Consumer<ActorAddress> onRestart;
+
+  /**
+   * Starts to follow the membership.
+   *
+   * @param onRestart learns of each object that this node has replaced
+   */
+  ActorMonitor(KernelServices kernel, ActorTasks tasks, Consumer<ActorAddress> onRestart) {
+    this.onRestart = onRestart;
+    this.spawners =
+        kernel
+            .peers()
+            .register(
+                LocationMessage.PROTOCOL,
+                (_, request) -> CompletableFuture.completedStage(answer(request)));
     this.kernel = kernel;
     this.tasks = tasks;
     var _ = kernel.membership().onChange(_ -> checkWorkers());
@@ -98,20 +119,65 @@ final class ActorMonitor {
 
   private CompletableFuture<Optional<ActorTask.Found>> find(NodeId worker, List<UUID> ids) {
     var reply = new CompletableFuture<Optional<ActorTask.Found>>();
-    tasks.submitTo(
-        worker,
-        new ActorTask.Find(ids),
-        new ActorTasks.Context(Origin.NONE, 1),
-        REPLY_TIMEOUT,
-        outcome ->
-            reply.complete(
-                outcome instanceof Outcome.Completed<ActorTask.Found>(var found, _)
-                    ? Optional.of(found)
-                    : Optional.empty()));
+    var _ =
+        tasks.submitTo(
+            worker,
+            new ActorTask.Find(ids),
+            new ActorTasks.Context(Origin.NONE, 1),
+            REPLY_TIMEOUT,
+            outcome ->
+                reply.complete(
+                    outcome instanceof Outcome.Completed<ActorTask.Found>(var found, _)
+                        ? Optional.of(found)
+                        : Optional.empty()));
     return reply;
   }
 
-  /** Asks all workers for a later object of an actor. Blocks. */
+  /** Follows an actor that this node restarts, and tells other nodes where it is. */
+  void supervise(Location actor) {
+    String id = actor.address.id().toString();
+    spawned.put(id, actor);
+    var _ = actor.watch().thenRun(() -> spawned.remove(id));
+  }
+
+  private LocationMessage answer(LocationMessage request) {
+    Location actor = request instanceof LocationMessage.Locate(String id) ? spawned.get(id) : null;
+    if (actor == null || actor.hasEnded()) {
+      return new LocationMessage.Ended();
+    }
+    ActorAddress latest = actor.address;
+    return new LocationMessage.Located(
+        latest.node().value(), latest.worker().incarnation(), latest.restarts());
+  }
+
+  /** Looks for a later object of an actor that another node restarts. Blocks. */
+  private Optional<ActorAddress> locate(ActorAddress lost) {
+    return switch (askSpawner(lost).orElse(null)) {
+      case LocationMessage.Located(String worker, long incarnation, int restarts) ->
+          Optional.of(lost.movedTo(new PeerId(new NodeId(worker), incarnation), restarts))
+              .filter(_ -> restarts < lost.restarts());
+      case LocationMessage.Ended _ ->
+          throw new RuntimeFailure.Invalid("no later object lives, or will be created");
+      case null, default -> search(lost);
+    };
+  }
+
+  private Optional<LocationMessage> askSpawner(ActorAddress lost) {
+    var request = new LocationMessage.Locate(lost.id().toString());
+    MembershipView view = kernel.membership().now();
+    if (view.self().incarnation() == lost.spawner()) {
+      return Optional.of(answer(request));
+    }
+    return view.member(lost.spawner())
+        .flatMap(spawner ->
+            spawners
+                .call(spawner, request)
+                .handle((reply, _) -> Optional.ofNullable(reply))
+                .toCompletableFuture()
+                .join());
+  }
+
+  /** Asks all workers for the latest object of an actor whose spawner does not answer. Blocks. */
   private Optional<ActorAddress> search(ActorAddress lost) {
     // The spawner is checked first, so that an object which it has created before its end is found.
     boolean mayAppear = isOpen() && kernel.membership().now().member(lost.spawner()).isPresent();
@@ -119,22 +185,25 @@ final class ActorMonitor {
         tasks.engine().workersOf(Target.anywhere()).stream()
             .map(worker -> find(worker, List.of(lost.id())))
             .toList();
-    for (var reply : replies) {
-      ActorTask.Found found = reply.join().orElse(null);
-      Integer restarts = found == null ? null : found.restarts().get(lost.id());
-      if (found != null && restarts != null && restarts < lost.restarts()) {
-        return Optional.of(lost.movedTo(new PeerId(found.node(), found.incarnation()), restarts));
-      }
-    }
-    if (!mayAppear) {
+    Optional<ActorAddress> latest =
+        replies.stream()
+            .flatMap(reply -> reply.join().stream())
+            .flatMap(found ->
+                found.restarts().values().stream()
+                    .map(left -> lost.movedTo(new PeerId(found.node(), found.incarnation()), left)))
+            .filter(each -> each.restarts() < lost.restarts())
+            .min(Comparator.comparingInt(ActorAddress::restarts));
+    if (latest.isEmpty() && !mayAppear) {
       throw new RuntimeFailure.Invalid("the node that has spawned it has ended");
     }
-    return Optional.empty();
+    return latest;
   }
 
   /** The place of one actor, as far as this node knows it. */
   final class Location {
     private final Function<ActorAddress, Optional<ActorAddress>> successor;
+    private final boolean restartsHere;
+    private final AtomicBoolean asking = new AtomicBoolean();
     private final CompletableFuture<String> ended = new TaskFuture<>();
     private final ReentrantLock moving = new ReentrantLock();
     private volatile ActorAddress address;
@@ -149,7 +218,8 @@ final class ActorMonitor {
     Location(
         ActorAddress address, @Nullable Function<ActorAddress, Optional<ActorAddress>> restart) {
       this.address = address;
-      this.successor = restart == null ? ActorMonitor.this::search : restart;
+      this.successor = restart == null ? ActorMonitor.this::locate : restart;
+      this.restartsHere = restart != null;
     }
 
     ActorAddress address() {
@@ -192,6 +262,27 @@ final class ActorMonitor {
       ActorAddress checked = address;
       if (isLost(checked)) {
         replace(checked);
+      } else if (kernel.membership().now().member(checked.program().incarnation()).isEmpty()) {
+        askWorker(checked);
+      }
+    }
+
+    /** A worker rejects the calls of an actor whose program has ended, but answers a search. */
+    private void askWorker(ActorAddress checked) {
+      if (asking.compareAndSet(false, true)) {
+        var _ =
+            find(checked.node(), List.of(checked.id()))
+                .thenAccept(reply -> {
+                  asking.set(false);
+                  reply.ifPresent(found -> onFound(List.of(Map.entry(this, checked)), found));
+                });
+      }
+    }
+
+    /** Runs a step that may block during a restart on another thread, unless one is under way. */
+    void runLater(Runnable step) {
+      if (!moving.isLocked()) {
+        kernel.scheduler().execute(step);
       }
     }
 
@@ -225,7 +316,9 @@ final class ActorMonitor {
         if (lost.restarts() == 0) {
           endAsLost("");
         } else {
-          Polling.until(lost.timeout(), SEARCH_INTERVAL, () -> successor.apply(lost))
+          // The spawner ends its attempts itself, so that it can name the last failure.
+          Duration timeout = lost.timeout().plus(REPLY_TIMEOUT);
+          Polling.until(timeout, SEARCH_INTERVAL, () -> successor.apply(lost))
               .ifPresentOrElse(
                   this::moveTo, () -> endAsLost(", and no worker has taken it within its timeout"));
         }
@@ -237,6 +330,9 @@ final class ActorMonitor {
     }
 
     private void moveTo(ActorAddress next) {
+      if (restartsHere) {
+        onRestart.accept(address);
+      }
       learnedNanos = System.nanoTime();
       address = next;
     }

@@ -1,11 +1,13 @@
 package io.cusinart.core.engine;
 
+import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.execution.Tells;
 import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.handles.SpawnedHandle;
 import io.cusinart.core.internal.handles.SpawnedHandle.Caller;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,8 +25,9 @@ final class ActorProxy implements SpawnedHandle.Proxy {
 
   private final SpawnedActors node;
   private final SpawnedActors.Key key;
-  private final ActorMonitor.Location location;
+  final ActorMonitor.Location location;
   private final CallSender sender;
+  private final ReadSender reads;
   private final AtomicBoolean lossReported = new AtomicBoolean();
 
   ActorProxy(SpawnedActors node, SpawnedActors.Key key, ActorMonitor.Location location) {
@@ -32,6 +35,7 @@ final class ActorProxy implements SpawnedHandle.Proxy {
     this.key = key;
     this.location = location;
     this.sender = new CallSender(node, key.codec(), location, this);
+    this.reads = new ReadSender(node, key.codec(), location, sender);
   }
 
   @Override
@@ -54,6 +58,18 @@ final class ActorProxy implements SpawnedHandle.Proxy {
           case TAKES_STAGE -> enqueue(bytes);
           case IGNORES_RESULT -> tell(bytes);
         };
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // The caller's compiler has checked the type of the result.
+  public <R extends @Nullable Object> CompletableFuture<R> read(Object call, Duration timeout) {
+    Duration checked = Options.DEFAULT.withTimeout(timeout).timeout();
+    if (node.isCalledFromItself(address())) {
+      throw new RuntimeFailure.Invalid(
+          "%s would wait for itself; call its method directly".formatted(address()));
+    }
+    node.requireOpen();
+    return (CompletableFuture<R>) reads.send(key.codec().encode(call), checked);
   }
 
   @Override

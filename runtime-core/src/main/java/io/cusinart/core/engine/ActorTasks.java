@@ -13,6 +13,7 @@ import io.cusinart.api.Target;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.internal.context.ActorHeader;
+import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.spawned.ActorTask;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.Payload;
@@ -38,7 +39,24 @@ final class ActorTasks {
   private static final int MAX_DEPTH_OF_CALLS = 16;
 
   /** The origin and the depth of nesting that a task gets from its caller. */
-  record Context(Origin origin, int depth) {}
+  record Context(Origin origin, int depth) {
+
+    /** Returns this context for a task that runs calls, which belongs to the actor's program. */
+    Context inProgramOf(ActorAddress actor, int depthOfTask) {
+      ActorAddress.Program program = actor.program();
+      var ofProgram =
+          new Origin(
+              program.incarnation(),
+              program.build(),
+              program.output(),
+              null,
+              null,
+              false,
+              origin.headers(),
+              origin.exceptions());
+      return new Context(ofProgram, depthOfTask);
+    }
+  }
 
   private final Supplier<ClusterExecutionEngine> engine;
   private final AtomicInteger calls = new AtomicInteger();
@@ -97,9 +115,9 @@ final class ActorTasks {
   }
 
   /** Submits a task for actors that exist, which does not wait for a processor. */
-  <R, T extends DistributedComputation<Boolean, R> & NamedComputation> void submitTo(
+  <R, T extends DistributedComputation<Boolean, R> & NamedComputation> PendingTask submitTo(
       NodeId node, T task, Context context, Duration timeout, Consumer<Outcome<R>> sink) {
-    var _ =
+    PendingTask entry =
         submit(
             task,
             context.origin(),
@@ -111,6 +129,7 @@ final class ActorTasks {
               sink.accept(outcome);
             });
     calls.incrementAndGet();
+    return entry;
   }
 
   private <R, T extends DistributedComputation<Boolean, R> & NamedComputation> PendingTask submit(

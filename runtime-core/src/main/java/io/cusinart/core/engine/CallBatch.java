@@ -2,7 +2,6 @@ package io.cusinart.core.engine;
 
 import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.spawned.NumberedCalls;
-import io.cusinart.core.protocol.Origin;
 import java.time.Duration;
 import java.util.List;
 
@@ -68,18 +67,6 @@ record CallBatch(
     for (QueuedCall call : calls) {
       depth = Math.max(depth, call.context().depth());
     }
-    Origin own = calls.getFirst().context().origin();
-    ActorAddress.Program program = address.program();
-    var origin =
-        new Origin(
-            program.incarnation(),
-            program.build(),
-            program.output(),
-            null,
-            null,
-            false,
-            own.headers(),
-            own.exceptions());
-    return new ActorTasks.Context(origin, depth + addedDepth);
+    return calls.getFirst().context().inProgramOf(address, depth + addedDepth);
   }
 }

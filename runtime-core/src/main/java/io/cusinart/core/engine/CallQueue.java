@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The unanswered calls of one actor on this node. One batch is in flight at a time, which keeps the
@@ -22,7 +23,12 @@ final class CallQueue<C extends CallQueue.Call> {
     Map<String, String> headers();
   }
 
+  /** A future that completes when this many calls have been removed since the start. */
+  private record Barrier(long removed, CompletableFuture<Boolean> reached) {}
+
   private final Deque<C> calls = new ArrayDeque<>(1);
+  private final Deque<Barrier> barriers = new ArrayDeque<>(1);
+  private long removed;
   private int batchLimit = MAX_BATCH_CALLS;
   private int sizeAtLastBatch;
   private boolean sending;
@@ -65,6 +71,7 @@ final class CallQueue<C extends CallQueue.Call> {
     for (int i = 0; i < answered; i++) {
       calls.remove();
     }
+    onRemoved(answered);
   }
 
   /** Removes and returns all calls, which ends the sending. */
@@ -72,6 +79,29 @@ final class CallQueue<C extends CallQueue.Call> {
     List<C> all = List.copyOf(calls);
     calls.clear();
     sending = false;
+    onRemoved(all.size());
     return all;
+  }
+
+  /**
+   * Returns a future that completes when the present calls have been removed. Callers may only wait
+   * for it, because they share it, and because it completes under the lock.
+   */
+  synchronized CompletableFuture<Boolean> whenAnswered() {
+    if (calls.isEmpty()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    long target = removed + calls.size();
+    if (barriers.isEmpty() || barriers.getLast().removed() < target) {
+      barriers.add(new Barrier(target, new CompletableFuture<>()));
+    }
+    return barriers.getLast().reached();
+  }
+
+  private void onRemoved(int count) {
+    removed += count;
+    while (!barriers.isEmpty() && barriers.getFirst().removed() <= removed) {
+      barriers.remove().reached().complete(true);
+    }
   }
 }

@@ -88,13 +88,18 @@ final class CallSender implements Tells.Receiver {
   }
 
   /** Tests if a worker knows neither numbered batches nor the header of an actor's tasks. */
-  private boolean isOnRelease14(ActorAddress address) {
+  boolean isOnRelease14(ActorAddress address) {
     Release known = release;
     if (known == null || !known.of().equals(address)) {
       known = node.protocolOf(address).map(each -> new Release(address, each == 14)).orElse(null);
       release = known;
     }
     return known != null && known.is14();
+  }
+
+  /** Returns a future that completes when the calls that are queued now have been answered. */
+  CompletableFuture<Boolean> whenAnswered() {
+    return queue.whenAnswered();
   }
 
   void add(QueuedCall call) {
@@ -125,19 +130,21 @@ final class CallSender implements Tells.Receiver {
     ActorAddress to = batch.address();
     try {
       if (isOnRelease14(to)) {
-        node.tasks.submitTo(
-            to.node(),
-            new ActorTask.Calls(to.id(), to.type(), batch.encodedCalls()),
-            batch.context(1),
-            to.timeout(),
-            outcome -> onOutcome(batch, outcome));
+        var _ =
+            node.tasks.submitTo(
+                to.node(),
+                new ActorTask.Calls(to.id(), to.type(), batch.encodedCalls()),
+                batch.context(1),
+                to.timeout(),
+                outcome -> onOutcome(batch, outcome));
       } else {
-        node.tasks.submitTo(
-            to.node(),
-            batch.toTask(caller, nowNanos),
-            batch.context(0),
-            batch.timeout(nowNanos),
-            outcome -> onOutcome(batch, outcome));
+        var _ =
+            node.tasks.submitTo(
+                to.node(),
+                batch.toTask(caller, nowNanos),
+                batch.context(0),
+                batch.timeout(nowNanos),
+                outcome -> onOutcome(batch, outcome));
       }
     } catch (RuntimeFailure.Invalid tooLarge) {
       node.after(Duration.ZERO, () -> failFirst(batch.calls(), tooLarge));

@@ -32,6 +32,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,9 @@ final class SpawnedActors {
     this.reporter = reporter;
     this.tasks = new ActorTasks(engine);
     this.placer = new ActorPlacer(tasks, loads, new SplittableRandom());
-    this.monitor = new ActorMonitor(kernel, tasks);
+    this.monitor = new ActorMonitor(kernel, tasks, this::warnOfRestart);
+    placer.onMembership(kernel.membership().now());
+    var _ = kernel.membership().onChange(placer::onMembership);
     this.nodes = kernel.service(NodeManager.class);
     this.program = new ProgramTells(() -> tasks.engine().shutdown.hasCancelled());
     var _ = kernel.provide(ProgramTells.class, program);
@@ -76,34 +79,43 @@ final class SpawnedActors {
     byte[] encoded = codec.encode(requireNonNull(factory, "factory"));
     ActorTasks.Context context = tasks.captureContext();
     UUID id = UUID.randomUUID();
-    Function<Integer, ActorAddress> create =
-        restarts ->
+    IntFunction<ActorAddress> create =
+        restartsLeft ->
             placer.place(
                 new ActorTask.Spawn(
-                    id, encoded, options.memoryBytes(), restarts, options.timeout()),
+                    id, encoded, options.memoryBytes(), restartsLeft, options.timeout()),
                 context,
                 options.target());
     ActorAddress address = create.apply(options.restarts());
+    var restarts = new ActorRestarts(create, this::warnOfFailedRestart, System::nanoTime);
     ActorProxy proxy =
-        proxyOf(address, codec, options.restarts() == 0 ? null : lost -> restart(lost, create));
+        proxyOf(address, codec, options.restarts() == 0 ? null : lost -> restart(lost, restarts));
     if (options.restarts() > 0) {
-      var _ = proxy.ended();
+      monitor.supervise(proxy.location);
     }
     return new SpawnedHandle<>(address, _ -> proxy);
   }
 
-  private Optional<ActorAddress> restart(
-      ActorAddress lost, Function<Integer, ActorAddress> create) {
+  private Optional<ActorAddress> restart(ActorAddress lost, ActorRestarts restarts) {
     if (!isOpen() || kernel.membership().now().self().incarnation() != lost.spawner()) {
       throw new RuntimeFailure.Invalid("the node that has spawned it has left the cluster");
     }
-    try {
-      return Optional.of(create.apply(lost.restarts() - 1));
-    } catch (RuntimeFailure.Unavailable _) {
-      return Optional.empty();
-    } catch (CancellationException timedOut) {
-      throw new RuntimeFailure.Invalid(String.valueOf(timedOut.getMessage()));
-    }
+    return restarts.attempt(lost);
+  }
+
+  private void warnOfFailedRestart(ActorAddress lost, String reason) {
+    warn(
+        lost,
+        "failed restart of " + lost.type(),
+        "%s was lost, and its restart will be tried again after this failure: %s"
+            .formatted(lost, reason));
+  }
+
+  private void warnOfRestart(ActorAddress lost) {
+    warn(
+        lost,
+        "restart of " + lost,
+        "%s has ended with its worker, and a new object replaces it".formatted(lost));
   }
 
   /** Returns the proxy for a handle that a codec has decoded. */
@@ -129,7 +141,7 @@ final class SpawnedActors {
     return monitor.isOpen();
   }
 
-  private void requireOpen() {
+  void requireOpen() {
     if (!isOpen()) {
       throw new RuntimeFailure.Unavailable("the engine is closed", Duration.ofSeconds(1));
     }
@@ -229,7 +241,10 @@ final class SpawnedActors {
         failure instanceof RuntimeFailure.ComputationFailed thrown
             ? thrown.remoteType()
             : failure.getClass().getSimpleName();
-    String kind = "tell to %s: %s".formatted(actor.type(), cause);
+    warn(actor, "tell to %s: %s".formatted(actor.type(), cause), text);
+  }
+
+  private void warn(ActorAddress actor, String kind, String text) {
     kernel
         .findService(TaskScopes.class)
         .ifPresentOrElse(

@@ -16,6 +16,7 @@ import io.cusinart.core.internal.memory.MemoryMonitor;
 import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.internal.plugins.PluginHost;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
+import io.cusinart.core.internal.programs.WorkerSupport;
 import io.cusinart.core.internal.restarts.RestartService;
 import io.cusinart.core.internal.seeds.AddressProbe;
 import io.cusinart.core.operator.NodeClient;
@@ -301,6 +302,10 @@ public final class NodeServices implements KernelServices, ActorAccess {
   @Override
   public Registration beforeLeaving(Runnable action) {
     return shutdown.beforeLeaving(action)::run;
+  }
+
+  void closeFirst(WorkerSupport programs) {
+    shutdown.closeFirst(programs);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.cusinart.core.execution.AttemptScoped;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.SystemExitCall;
 import io.cusinart.core.internal.exit.ExitSignal;
+import io.cusinart.core.internal.programs.WorkerSupport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +65,7 @@ final class NodeShutdown {
   private final List<AttemptScoped> scopedServices = new CopyOnWriteArrayList<>();
   private final Thread hook = new Thread(this::onJvmEnd, "cusinart-exit-watch");
   private volatile Runnable beforeServices = () -> {};
+  private volatile @Nullable WorkerSupport worker;
   private boolean exitSeen;
 
   /**
@@ -138,6 +141,11 @@ final class NodeShutdown {
   /** Sets the action that precedes those of {@link #beforeLeaving}, and may still add some. */
   void beforeServices(Runnable action) {
     beforeServices = action;
+  }
+
+  /** Names the objects of programs, which are closed while the engine and all services work. */
+  void closeFirst(WorkerSupport programs) {
+    worker = programs;
   }
 
   /** Adds a service whose unfinished work is reported at the end, even if it has stopped then. */
@@ -222,14 +230,16 @@ final class NodeShutdown {
   private void shutDown() {
     try {
       boolean exitCalled = exitCalled();
+      Duration timeout = components().settings().kernel().execution().drainTimeout();
       if (!exitCalled) {
         preventRejoin.run();
+        timeout = timeout.minus(closeActors(timeout));
       }
       current.get().drain();
       if (exitCalled) {
         abortTasks();
       } else {
-        finishTasks(components().settings().kernel().execution().drainTimeout());
+        finishTasks(timeout);
         awaitHandovers();
         runCloseActions();
         if (wasInterrupted()) {
@@ -245,12 +255,28 @@ final class NodeShutdown {
   }
 
   /**
+   * Precedes the drain, which tells the other nodes that the actors are lost. Returns the part of
+   * the timeout that it has used.
+   */
+  private Duration closeActors(Duration timeout) {
+    WorkerSupport programs = worker;
+    if (programs == null) {
+      return Duration.ZERO;
+    }
+    components().engine().awaitTells();
+    long startNanos = System.nanoTime();
+    programs.actors().stop(timeout);
+    return Duration.ofNanos(Math.min(System.nanoTime() - startNanos, timeout.toNanos()));
+  }
+
+  /**
    * Waits for the tasks that run here before those that this node submitted, because running tasks
    * may still submit nested ones.
    */
   private void finishTasks(Duration timeout) {
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
     components().pools().ifPresent(pools -> pools.drain(timeout));
+    Optional.ofNullable(worker).ifPresent(WorkerSupport::closeIdleValues);
     Duration left = Duration.ofNanos(deadlineNanos - System.nanoTime());
     components().engine().close(left.compareTo(ENGINE_TIMEOUT) > 0 ? left : ENGINE_TIMEOUT);
   }

@@ -130,6 +130,7 @@ final class ProgramServices {
     state.services().provideBuiltIn(WorkerSupport.class, support);
     state.services().provideBuiltIn(TaskScopes.class, support);
     startActors(state, services, support.actors());
+    services.closeFirst(support);
     var timeline = new TimelineCommand(support.history(), () -> current.get().components().pools());
     var _ = services.admin().register(TimelineCommand.SERVICE, timeline.verbs());
     var _ =
@@ -142,11 +143,7 @@ final class ProgramServices {
     NodeMemory.of(services).trackActors(actors.census()::groups);
     var _ = RestartGuard.ofLoss(actors.census()::previewLoss).addTo(services);
     Registration handover = services.beforeRemoval(new LossNotice(actors.census()::previewLoss));
-    var _ =
-        services.beforeLeaving(() -> {
-          handover.close();
-          actors.close();
-        });
+    var _ = services.beforeLeaving(handover::close);
   }
 
   /** Releases the resources of all programs. Idempotent. */

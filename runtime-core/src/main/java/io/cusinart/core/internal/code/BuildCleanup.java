@@ -29,7 +29,7 @@ final class BuildCleanup {
   static List<Thread> run(LoadedBuild build) {
     ShippedClassLoader loader = build.shippedLoader();
     ProgramResources resources = loader.resources();
-    runStep(loader, "Closing its PerWorker values", build.values());
+    closeValues(build);
     runStep(loader, "Running its shutdown hooks", () -> runHooks(resources.takeHooks()));
     runStep(
         loader,
@@ -49,6 +49,11 @@ final class BuildCleanup {
     List<Thread> threads = detachThreads(loader);
     attempt("Closing its files", loader);
     return threads;
+  }
+
+  /** Closes the values that the tasks of a build have created. Blocks. */
+  static void closeValues(LoadedBuild build) {
+    runStep(build.shippedLoader(), "Closing its PerWorker values", build.values());
   }
 
   private static void runHooks(List<Thread> hooks) throws InterruptedException {

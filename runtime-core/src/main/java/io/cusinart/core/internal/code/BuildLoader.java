@@ -275,6 +275,17 @@ public final class BuildLoader {
     }
   }
 
+  /** Closes the values of all other programs side by side. Blocks for some seconds at most. */
+  public void closeValuesExceptOf(Set<Long> programs) {
+    builds.all().stream()
+        .filter(build -> !programs.contains(build.program()))
+        .map(build ->
+            CompletableFuture.runAsync(
+                () -> BuildCleanup.closeValues(build), Thread::startVirtualThread))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
   /** Unloads the builds, and deletes temporary files. Blocks. */
   public void close() {
     // Only a stuck task still uses the build of an ended program, so waiting is useless.

@@ -143,7 +143,12 @@ public final class WorkerValues implements AutoCloseable {
   /** Closes all values. Blocks while their closers run. */
   @Override
   public void close() {
-    slots.values().forEach(slot -> slot.programs.clear());
+    closeExceptOf(Set.of());
+  }
+
+  /** Closes the values that none of these programs has used. Blocks while their closers run. */
+  public void closeExceptOf(Set<Long> programs) {
+    slots.values().forEach(slot -> slot.programs.retainAll(programs));
     closeUnused();
   }
 

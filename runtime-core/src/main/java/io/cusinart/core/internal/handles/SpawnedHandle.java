@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Stages;
 import io.cusinart.api.actors.ActorHandle;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ public final class SpawnedHandle<T> implements ActorHandle<T> {
 
     /** Copies and queues an {@link ActorHandle.Call} or an {@link ActorHandle.Action}. */
     <R extends @Nullable Object> CompletionStage<R> send(Object call, Caller caller);
+
+    /** Implements {@link ActorHandle#read(ActorHandle.Call, Duration)}. */
+    <R extends @Nullable Object> CompletableFuture<R> read(Object call, Duration timeout);
 
     /** Implements {@link ActorHandle#ended}. */
     CompletionStage<String> ended();
@@ -83,6 +88,22 @@ public final class SpawnedHandle<T> implements ActorHandle<T> {
   @Override
   public void tell(Action<? super T> action) {
     var _ = proxy().send(requireNonNull(action, "action"), Caller.IGNORES_RESULT);
+  }
+
+  @Override
+  public <R extends @Nullable Object> CompletableFuture<R> read(Call<? super T, R> call) {
+    return read(call, address.timeout());
+  }
+
+  @Override
+  public <R extends @Nullable Object> CompletableFuture<R> read(
+      Call<? super T, R> call, Duration timeout) {
+    return proxy().read(requireNonNull(call, "call"), requireNonNull(timeout, "timeout"));
+  }
+
+  @Override
+  public int generation() {
+    return Math.max(0, address.restarts() - address().restarts());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.cusinart.core.internal.programs;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.RunningAttempt;
 import io.cusinart.core.execution.TaskScope;
@@ -33,6 +35,7 @@ import io.cusinart.core.services.PeerId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -45,6 +48,7 @@ public final class WorkerSupport implements TaskScopes {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final BuildLoader.Worker worker;
+  private final Supplier<List<RunningAttempt>> attempts;
   private final BuildLoader builds;
   private final BuildSelector selector;
   private final OutputSenders outputs;
@@ -71,14 +75,13 @@ public final class WorkerSupport implements TaskScopes {
       ClassPath classPath,
       Optional<Function<PeerId, Optional<PeerIdentity>>> identities,
       Supplier<Optional<WorkerPools>> pools) {
-    Supplier<List<RunningAttempt>> attempts =
-        () -> pools.get().map(WorkerPools::attempts).orElse(List.of());
+    this.attempts = () -> pools.get().map(WorkerPools::attempts).orElse(List.of());
     KernelServices kernel = worker.kernel();
     CodeSettings settings = CodeSettings.from(kernel.config());
     this.worker = worker;
     this.failures = kernel.service(FailureReporter.class);
     this.builds = new BuildLoader(worker, settings, classPath);
-    this.actors = new ActorHost(kernel.membership(), worker.codec(), kernel.maxHeapBytes());
+    this.actors = new ActorHost(kernel.membership(), worker.codec(), kernel.maxHeapBytes(), this);
     this.programs = new ProgramLifecycle(kernel, this::endProgram);
     this.selector =
         new BuildSelector(
@@ -194,15 +197,29 @@ public final class WorkerSupport implements TaskScopes {
     return builds;
   }
 
+  /**
+   * Closes the {@link PerWorker} values for a planned stop, except those of programs whose tasks
+   * are still running. Blocks for some seconds at most.
+   */
+  public void closeIdleValues() {
+    Set<Long> busy = attempts.get().stream().map(RunningAttempt::program).collect(toSet());
+    CompletableFuture<Boolean> closed = runWithTimeout(() -> values.closeExceptOf(busy));
+    builds.closeValuesExceptOf(busy);
+    closed.join();
+  }
+
+  private static CompletableFuture<Boolean> runWithTimeout(Runnable close) {
+    return CompletableFuture.runAsync(close, Thread::startVirtualThread)
+        .handle((_, _) -> true)
+        .completeOnTimeout(false, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
   /** Closes the actors, values and builds of all programs. Blocks for some seconds at most. */
   public void close() {
     leftovers.close();
     hotspots.close();
     actors.close();
-    CompletableFuture<Boolean> closed =
-        CompletableFuture.runAsync(values::close, Thread::startVirtualThread)
-            .handle((_, _) -> true)
-            .completeOnTimeout(false, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    CompletableFuture<Boolean> closed = runWithTimeout(values::close);
     builds.close();
     closed.join();
   }

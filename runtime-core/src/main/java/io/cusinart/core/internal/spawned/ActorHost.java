@@ -6,6 +6,7 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskScope;
+import io.cusinart.core.execution.TaskScopes;
 import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.internal.spawned.ActorTask.Found;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The spawned actors on a worker. An actor ends when it is closed, with its program, or with the
@@ -34,14 +36,30 @@ public final class ActorHost {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
+  /** For a wait that the timeouts of the task and of the stop both end. */
+  private static final Duration NO_LIMIT = Duration.ofDays(30);
+
   private final Membership membership;
   private final UserObjectCodec ownCodec;
+  private final TaskScopes programs;
   private final ActorCensus census;
   private final BatchRunner batches;
   private final Map<UUID, HostedActor> actors = new ConcurrentHashMap<>();
 
-  /** Creates the host of a worker with this heap, and with this codec for its own classes. */
-  public ActorHost(Membership membership, UserObjectCodec ownCodec, long heapBytes) {
+  /** Whether the worker has begun to stop. Its closed actors then stay in the map. */
+  private volatile boolean stopping;
+
+  /** Whether the worker has given up waiting for its objects to close. */
+  private volatile boolean stopped;
+
+  /**
+   * Creates the host of a worker with this heap, and with this codec for its own classes.
+   *
+   * @param programs passes warnings to the programs of the actors
+   */
+  public ActorHost(
+      Membership membership, UserObjectCodec ownCodec, long heapBytes, TaskScopes programs) {
+    this.programs = programs;
     this.membership = membership;
     this.ownCodec = ownCodec;
     this.census = new ActorCensus(heapBytes);
@@ -56,7 +74,10 @@ public final class ActorHost {
     MembershipView view = membership.now();
     PeerId self = view.self();
     long program = origin.programOf(task.id());
-    Optional<String> refusal = census.admit(request.id(), request.memoryBytes());
+    // An earlier attempt of a restart may have left an object whose reply was lost.
+    end(request.id());
+    Optional<String> refusal =
+        stopping ? Optional.of("is stopping") : census.admit(request.id(), request.memoryBytes());
     if (refusal.isPresent()) {
       return new Spawned(self.id(), census.size(), null, refusal.get());
     }
@@ -69,9 +90,10 @@ public final class ActorHost {
     actors.put(request.id(), actor);
     boolean created = false;
     try {
-      Class<?> made = actor.create(request.factory(), task);
+      Class<?> made = actor.create(request.factory(), task, request.timeout());
       actor.services.requireTellsOfFactory();
       String type = nameOf(made);
+      actor.type = type;
       census.describe(
           request.id(), type, view.member(program).map(PeerId::toString).orElse("a program"));
       created = !task.cancelled();
@@ -88,7 +110,7 @@ public final class ActorHost {
       return new Spawned(self.id(), census.size(), address, "");
     } finally {
       if (!created) {
-        var _ = end(request.id());
+        end(request.id());
       }
     }
   }
@@ -122,9 +144,33 @@ public final class ActorHost {
     if (actor != null && results != null) {
       results = ClosingCall.awaitTells(actor, calls, results);
     }
+    return results == null || results.count() == 0 ? answerWithoutCalls(actors.get(id)) : results;
+  }
+
+  Results read(ReadTask request, TaskContext task) throws InterruptedException {
+    HostedActor actor = request.incarnation() == incarnation() ? actors.get(request.id()) : null;
+    Results results = actor == null ? null : actor.read(request.call(), task);
+    if (task.cancelled()) {
+      throw new InterruptedException("the read was cancelled");
+    }
     return results == null || results.count() == 0
-        ? new Results(incarnation(), List.of(), null)
+        ? answerWithoutCalls(actors.get(request.id()))
         : results;
+  }
+
+  /** An actor of a stopping worker is lost, but its successor must wait until it is closed. */
+  private Results answerWithoutCalls(@Nullable HostedActor actor) throws InterruptedException {
+    if (!stopping || actor == null) {
+      return new Results(incarnation(), List.of(), null);
+    }
+    Optional<CallingBody> body = Optional.ofNullable(BodyThreads.caller());
+    body.ifPresent(CallingBody::releaseSlot);
+    boolean lost = Polling.await(NO_LIMIT, POLL_INTERVAL, () -> stopped || actor.isClosed());
+    body.ifPresent(CallingBody::reclaimSlot);
+    if (!lost) {
+      throw new InterruptedException("the object is still being closed");
+    }
+    return new Results(0, List.of(), null);
   }
 
   /** A worker that was removed has no incarnation, so that its actors count as lost, not closed. */
@@ -143,8 +189,7 @@ public final class ActorHost {
 
   boolean isWaiting(UUID id) {
     HostedActor actor = actors.get(id);
-    CallingBody body = actor == null ? null : actor.runningBody();
-    return body != null && body.isWaiting();
+    return actor != null && actor.isWaiting();
   }
 
   /** Tests if the calling thread runs a call of this actor. */
@@ -160,32 +205,74 @@ public final class ActorHost {
 
   /** Ends the actors of a program. Does not block. */
   public void endProgram(long program) {
-    var _ = endAll(scope -> scope.program() == program);
+    endAll(scope -> scope.program() == program);
     batches.endProgram(program);
   }
 
   private void endActorsOfEarlierIncarnations() {
     MembershipView view = membership.now();
-    var _ = endAll(scope -> !view.joined() || !scope.worker().equals(view.self()));
+    endAll(scope -> !view.joined() || !scope.worker().equals(view.self()));
+  }
+
+  /**
+   * Closes all objects for a planned stop, each after its running call, which is interrupted after
+   * half of the timeout. Blocks.
+   */
+  public void stop(Duration timeout) {
+    stopping = true;
+    Duration half = timeout.dividedBy(2);
+    if (!Polling.await(half, POLL_INTERVAL, this::closeAll)) {
+      actors.values().forEach(HostedActor::interruptCalls);
+      var _ = Polling.await(half, POLL_INTERVAL, this::closeAll);
+    }
+    String late =
+        "it has not ended within %s ms; raise cusinart.execution.drain-timeout"
+            .formatted(timeout.toMillis());
+    actors.values().stream().filter(each -> !each.isClosed()).forEach(each -> warn(each, late));
+    stopped = true;
+  }
+
+  /** Also finds an actor that was admitted just before the stop. Returns true if all are closed. */
+  private boolean closeAll() {
+    actors.values().forEach(this::beginClose);
+    return actors.values().stream().allMatch(HostedActor::isClosed);
   }
 
   /** Ends all actors, and waits for some seconds at most until their objects are closed. */
   public void close() {
-    List<Thread> closers = endAll(_ -> true);
+    List<HostedActor> open = stopped ? List.of() : List.copyOf(actors.values());
+    endAll(_ -> true);
     var _ =
         Polling.await(
-            CLOSE_TIMEOUT, POLL_INTERVAL, () -> closers.stream().noneMatch(Thread::isAlive));
+            CLOSE_TIMEOUT, POLL_INTERVAL, () -> open.stream().allMatch(HostedActor::isClosed));
   }
 
-  private List<Thread> endAll(Predicate<HostedActor.Scope> condition) {
-    return actors.entrySet().stream()
-        .filter(each -> condition.test(each.getValue().scope))
-        .flatMap(each -> end(each.getKey()).stream())
-        .toList();
+  private void endAll(Predicate<HostedActor.Scope> condition) {
+    actors.forEach((id, actor) -> {
+      if (condition.test(actor.scope)) {
+        end(id);
+      }
+    });
   }
 
-  private Optional<Thread> end(UUID id) {
+  private void end(UUID id) {
     census.remove(id);
-    return Optional.ofNullable(actors.remove(id)).map(HostedActor::end);
+    HostedActor actor = actors.remove(id);
+    if (actor != null) {
+      beginClose(actor);
+      actor.interruptCalls();
+    }
+  }
+
+  private void beginClose(HostedActor actor) {
+    actor.beginClose(failure -> warn(actor, failure.toString()));
+  }
+
+  private void warn(HostedActor actor, String reason) {
+    programs.warnProgram(
+        actor.scope.program(),
+        "close of " + actor.type,
+        "The actor %s may not have saved its state, because its close method has failed: %s"
+            .formatted(actor.type, reason));
   }
 }

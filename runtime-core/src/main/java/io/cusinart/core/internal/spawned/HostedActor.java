@@ -15,9 +15,10 @@ import io.cusinart.core.internal.spawned.ActorTask.Results;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.PeerId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,19 +39,19 @@ final class HostedActor {
   record Scope(PeerId worker, long program, int restarts) {}
 
   final Scope scope;
+
+  /** The name of the object's class, for messages. */
+  volatile String type = "?";
+
   private final UserObjectCodec codec;
   private final TaskScope.@Nullable Build build;
   private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
   final AttemptScopes.Kept services = BodyThreads.keepServices();
-  private final ReentrantLock turn = new ReentrantLock(true);
+  private final Turns turns = new Turns();
+  private volatile boolean closed;
 
-  /** Guarded by the turn. */
+  /** Guarded by the turns. */
   private @Nullable Object object;
-
-  // Guarded by this object.
-  private @Nullable Thread caller;
-  private @Nullable CallingBody body;
-  private boolean ended;
 
   /** Creates an actor without an object, on the thread of a task that uses this build. */
   HostedActor(Scope scope, UserObjectCodec codec, TaskScope.@Nullable Build build) {
@@ -63,15 +64,16 @@ final class HostedActor {
   }
 
   /** Runs the factory, and returns the class of the object. */
-  Class<?> create(byte[] factory, TaskContext task) throws Exception {
+  Class<?> create(byte[] factory, TaskContext task, Duration timeout) throws Exception {
     try {
-      if (!beginTurn()) {
+      if (!turns.begin(task, false)) {
         throw new RuntimeFailure.Invalid("the program of the actor has ended");
       }
-      object = ((ActorHandle.Factory<?>) requireNonNull(codec.decode(factory))).create(task);
+      var context = new ActorContext(task, turns, timeout);
+      object = ((ActorHandle.Factory<?>) requireNonNull(codec.decode(factory))).create(context);
       return requireNonNull(object, "the factory of an actor has returned null").getClass();
     } finally {
-      endTurn();
+      turns.end();
     }
   }
 
@@ -86,7 +88,7 @@ final class HostedActor {
     Failure failure = null;
     services.useForCaller();
     try {
-      boolean open = beginTurn();
+      boolean open = turns.begin(task, false);
       long startNanos = System.nanoTime();
       long bytes = 0;
       while (open && object != null && values.size() < calls.size() && mayGoOn(task)) {
@@ -99,18 +101,30 @@ final class HostedActor {
                 && System.nanoTime() - startNanos < MAX_TURN_NANOS;
       }
     } finally {
-      endTurn();
+      turns.end();
     }
     return new Results(scope.worker().incarnation(), values, failure);
+  }
+
+  /** Runs a read, unless the actor has ended. */
+  Results read(byte[] call, TaskContext task) throws InterruptedException {
+    var values = new ArrayList<byte[]>();
+    services.useForCaller();
+    try {
+      Failure failure = turns.begin(task, true) && object != null ? run(call, values) : null;
+      return new Results(scope.worker().incarnation(), values, failure);
+    } finally {
+      turns.end();
+    }
   }
 
   /**
    * Clears the interrupt status, which a call must not pass to the next one. A cancellation and the
    * end of the actor set their flags before they interrupt the thread.
    */
-  private synchronized boolean mayGoOn(TaskContext task) {
+  private boolean mayGoOn(TaskContext task) {
     Thread.interrupted();
-    return !ended && !task.cancelled();
+    return !turns.refusesCalls() && !task.cancelled();
   }
 
   /** Runs one call and adds its result, or returns its failure. */
@@ -159,63 +173,50 @@ final class HostedActor {
     }
   }
 
-  /** Waits for the turn. Returns false if the actor has ended. */
-  private boolean beginTurn() throws InterruptedException {
-    BodyThreads.lockWithoutSlot(turn);
-    synchronized (this) {
-      caller = Thread.currentThread();
-      body = BodyThreads.caller();
-      return !ended;
-    }
-  }
-
-  private void endTurn() {
-    if (turn.isHeldByCurrentThread()) {
-      synchronized (this) {
-        caller = null;
-        body = null;
-      }
-      turn.unlock();
-    }
-  }
-
-  /** Returns the body that has the turn, if any. */
-  synchronized @Nullable CallingBody runningBody() {
-    return body;
+  /** Tests if a running call waits for tasks or actors. */
+  boolean isWaiting() {
+    return turns.isWaiting();
   }
 
   /** Tests if the calling thread runs a call of this actor. */
   boolean isCaller() {
-    return turn.isHeldByCurrentThread();
+    return turns.isHeld();
   }
 
   /**
-   * Interrupts a running call, and returns the thread that closes the object after it. Must be
-   * called once.
+   * Refuses further calls, and closes the object on another thread after the running ones. Only the
+   * first request has an effect.
    */
-  synchronized Thread end() {
-    ended = true;
-    if (caller != null && !isCaller()) {
-      if (build != null) {
-        build.onInterrupt();
-      }
-      caller.interrupt();
+  void beginClose(Consumer<Throwable> onFailure) {
+    if (turns.refuseCalls()) {
+      Thread.ofVirtual()
+          .name("cusinart-close-actor")
+          .inheritInheritableThreadLocals(false)
+          .start(() -> closeAndRelease(onFailure));
     }
-    return Thread.ofVirtual()
-        .name("cusinart-close-actor")
-        .inheritInheritableThreadLocals(false)
-        .start(this::closeAndRelease);
   }
 
-  private void closeAndRelease() {
+  /** Interrupts the running calls of an actor that is being closed. */
+  void interruptCalls() {
+    turns.interruptCalls(build == null ? () -> {} : build::onInterrupt);
+  }
+
+  /** Tests if the close that {@link #beginClose} has begun is over. */
+  boolean isClosed() {
+    return closed;
+  }
+
+  private void closeAndRelease(Consumer<Throwable> onFailure) {
     Thread.currentThread().setContextClassLoader(loader);
-    turn.lock();
+    turns.beginLast();
     try (services) {
       closeObject();
     } catch (Exception | LinkageError | ExitError failed) { // from the program's code
       LOG.warn("The object of an actor could not be closed", failed);
+      onFailure.accept(failed);
     } finally {
-      turn.unlock();
+      turns.end();
+      closed = true;
       if (build != null) {
         build.release();
       }
