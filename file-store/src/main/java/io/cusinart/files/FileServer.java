@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.internal.names.CheckpointStore;
 import io.cusinart.core.membership.Release14;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
@@ -89,7 +90,9 @@ final class FileServer implements AutoCloseable {
     S3Server s3 = S3Server.start(node, settings, store, keys);
     parts.push(s3::close);
     parts.push(node.beforeRemoval(new ChunkHandover(store.nodes(), state)));
-    parts.push(node.provide(ObjectStore.class, new ClusterObjectStore(store)));
+    var objects = new ClusterObjectStore(store);
+    parts.push(node.provide(CheckpointStore.class, new ActorCheckpoints(objects)));
+    parts.push(node.provide(ObjectStore.class, objects));
     parts.push(node.beforeLeaving(this::close));
     keys.awaitFile();
     node.publishAddress(NAME, s3.address());

@@ -1,6 +1,7 @@
 package io.cusinart.files;
 
 import com.typesafe.config.Config;
+import io.cusinart.core.internal.names.CheckpointStore;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
 import io.cusinart.files.internal.directory.DirectoryClient;
@@ -41,7 +42,7 @@ public final class FilesPlugin implements NodePlugin, AutoCloseable {
 
   @Override
   public Set<Class<?>> provides() {
-    return Set.of(ObjectStore.class);
+    return Set.of(ObjectStore.class, CheckpointStore.class);
   }
 
   @Override

@@ -81,7 +81,11 @@ final class FilesCluster implements AutoCloseable {
   }
 
   Cusinart startClient() {
-    return Cusinart.connect(settingsOf("client"));
+    return startClient("client");
+  }
+
+  Cusinart startClient(String name) {
+    return Cusinart.connect(settingsOf(name));
   }
 
   void stop(String name) {

@@ -2,6 +2,7 @@ package io.cusinart.api;
 
 import io.cusinart.api.actors.ActorHandle;
 import io.cusinart.api.actors.ActorOptions;
+import io.cusinart.api.actors.NamedActor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Flow;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs computations on the nodes of a cluster, each on the node that is expected to finish it
@@ -237,6 +239,38 @@ public interface ExecutionEngine extends AutoCloseable {
    * @throws RuntimeFailure.Unavailable if no worker has room for the actor
    */
   <T> ActorHandle<T> spawn(ActorHandle.Factory<T> factory, ActorOptions options);
+
+  /**
+   * Returns the living actor of a name, like {@link #named(String, Class, ActorHandle.Factory)},
+   * but never spawns it. Blocks.
+   *
+   * @throws RuntimeFailure.Invalid if no actor has the name
+   */
+  default <T> NamedActor<T> named(String name, Class<T> type) {
+    return named(name, type, null, ActorOptions.DEFAULT);
+  }
+
+  /** Returns or spawns the actor of a name, with {@link ActorOptions#DEFAULT}. Blocks. */
+  default <T> NamedActor<T> named(
+      String name, Class<? super T> type, ActorHandle.Factory<T> factory) {
+    return named(name, type, factory, ActorOptions.DEFAULT);
+  }
+
+  /**
+   * Returns the living actor of a name, or {@linkplain #spawn spawns} it. Of the programs that race
+   * for a name, only one runs its factory. Blocks until the object exists.
+   *
+   * @param name 1 to 200 of {@code A-Z a-z 0-9 . _ : / -}, beginning with a letter or digit
+   * @param type a class or interface of the object, which is matched by its simple name
+   * @param factory null if only other programs may spawn the actor
+   * @param options the timeout applies to this handle, and the placement to objects that it spawns
+   * @throws RuntimeFailure.Invalid if the actor of that name has another type
+   */
+  <T> NamedActor<T> named(
+      String name,
+      Class<? super T> type,
+      ActorHandle.@Nullable Factory<T> factory,
+      ActorOptions options);
 
   /** Runs a computation on every worker that is up, with {@link Options#DEFAULT}. */
   default <I, O> Map<NodeId, CompletionStage<O>> broadcast(

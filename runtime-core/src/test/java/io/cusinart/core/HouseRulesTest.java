@@ -118,6 +118,10 @@ final class HouseRulesTest {
           // On a thread of its own, while a lost actor is restarted, for its timeout at most.
           "Location.replace",
           "ActorMonitor.search",
+          // On the thread that asks for a named actor, and on those of its factory and its calls.
+          "NameResolver.resolve",
+          "NameLease.awaitExpiry",
+          "NameLease.isHeld",
           // Before a task that may end the process.
           "CommunicationChannel.awaitSent",
           "ConnectionRegistry.close",

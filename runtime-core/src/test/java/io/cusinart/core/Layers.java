@@ -25,7 +25,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("actors", "internal.debug"),
           Set.of("engine", "routing", "internal.code"),
           Set.of("internal.lineage", "internal.fallback", "internal.environment"),
-          Set.of("internal.blocks"),
+          Set.of("internal.blocks", "internal.names"),
           Set.of("shared", "jobs", "internal.plugins", "internal.results", "internal.spawned"),
           Set.of("submission", "execution"),
           Set.of("internal.isolation"),

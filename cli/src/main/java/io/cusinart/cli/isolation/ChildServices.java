@@ -14,6 +14,7 @@ import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.internal.context.StateHeader;
 import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.handles.ActorAddress;
+import io.cusinart.core.internal.handles.NamedHandle;
 import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.internal.handles.SpawnedHandle;
 import io.cusinart.core.internal.isolation.ChildJvms;
@@ -186,6 +187,11 @@ final class ChildServices {
       @Override
       public SpawnedHandle.Proxy proxyOf(ActorAddress actor) {
         return client().services().service(SharedValues.class).storeOf(codec).proxyOf(actor);
+      }
+
+      @Override
+      public NamedHandle.Link linkOf(NamedHandle.State actor) {
+        return client().services().service(SharedValues.class).storeOf(codec).linkOf(actor);
       }
 
       @Override

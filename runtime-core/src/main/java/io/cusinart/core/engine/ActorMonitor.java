@@ -6,6 +6,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
 import io.cusinart.core.internal.handles.ActorAddress;
+import io.cusinart.core.internal.handles.NamedHandle;
 import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.internal.spawned.ActorTask;
 import io.cusinart.core.protocol.Origin;
@@ -250,7 +251,8 @@ final class ActorMonitor {
 
     /** Handles the reply of a worker that lacks the actor. Blocks during a restart. */
     void onAbsent(ActorAddress asked, long incarnation) {
-      if (incarnation != asked.worker().incarnation()) {
+      if (asked.restarts() == NamedHandle.ENDLESS_RESTARTS
+          || incarnation != asked.worker().incarnation()) {
         replace(asked);
       } else if (address.equals(asked)) {
         onClosed();

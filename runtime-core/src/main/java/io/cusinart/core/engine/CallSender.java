@@ -30,6 +30,10 @@ final class CallSender implements Tells.Receiver {
   private final WaitProbe probe;
   private final UserObjectCodec codec;
   private final ActorMonitor.Location location;
+
+  /** That of the first object, because the successors of a named actor have others. */
+  private final UUID id;
+
   private final CallQueue<QueuedCall> queue = new CallQueue<>();
   private final long caller = UUID.randomUUID().getLeastSignificantBits();
 
@@ -52,13 +56,14 @@ final class CallSender implements Tells.Receiver {
     this.probe = new WaitProbe(node);
     this.codec = codec;
     this.location = location;
+    this.id = location.address().id();
     this.proxy = proxy;
     this.account = node.budget.new Account();
   }
 
   @Override
   public UUID id() {
-    return location.address().id();
+    return id;
   }
 
   /** Tests if the batch in flight has had no reply for a while. */

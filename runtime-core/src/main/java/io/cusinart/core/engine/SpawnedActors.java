@@ -46,8 +46,8 @@ final class SpawnedActors {
   final ActorTasks tasks;
   private final KernelServices kernel;
   private final JobReporter reporter;
-  private final ActorPlacer placer;
-  private final ActorMonitor monitor;
+  final ActorPlacer placer;
+  final ActorMonitor monitor;
   private final Map<Key, WeakReference<ActorProxy>> proxies = new WeakHashMap<>();
   final CallBudget budget = new CallBudget(Runtime.getRuntime().maxMemory());
   private final ProgramTells program;

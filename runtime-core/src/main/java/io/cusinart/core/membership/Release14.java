@@ -1,5 +1,7 @@
 package io.cusinart.core.membership;
 
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
 import io.cusinart.core.settings.NodeSettings;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +55,13 @@ public final class Release14 {
     return settings.worker() && settings.kernel().transport().enabled()
         ? Stream.concat(ROLES_OF_MEMBERS.stream(), ROLES_OF_WORKERS_WITH_CHANNELS.stream()).toList()
         : ROLES_OF_MEMBERS;
+  }
+
+  /** Tests if a member is a worker of release 14, which cannot host or find named actors. */
+  public static boolean isWorker(NodeInfo node, Set<String> roles) {
+    return node.worker()
+        && node.state() != NodeState.DOWN
+        && MemberRoles.protocol(roles).filter(protocol -> protocol == 14).isPresent();
   }
 
   /** Returns the protocol number of a member that announces none. */

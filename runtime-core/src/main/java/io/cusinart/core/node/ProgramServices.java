@@ -1,7 +1,9 @@
 package io.cusinart.core.node;
 
 import com.typesafe.config.Config;
+import io.cusinart.api.NodeId;
 import io.cusinart.api.Stages;
+import io.cusinart.core.engine.NamedActors;
 import io.cusinart.core.engine.Submitters;
 import io.cusinart.core.execution.TaskScopes;
 import io.cusinart.core.internal.admin.LossNotice;
@@ -16,10 +18,13 @@ import io.cusinart.core.internal.exceptions.ListedExceptions;
 import io.cusinart.core.internal.history.TimelineCommand;
 import io.cusinart.core.internal.history.TraceService;
 import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.internal.names.NameHost;
 import io.cusinart.core.internal.programs.ClientSupport;
 import io.cusinart.core.internal.programs.WorkerSupport;
 import io.cusinart.core.internal.restarts.RestartGuard;
 import io.cusinart.core.internal.spawned.ActorHost;
+import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.membership.Release14;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.PeerId;
@@ -97,6 +102,10 @@ final class ProgramServices {
       SharedValues shared,
       Supplier<Incarnation> current) {
     state.services().provideBuiltIn(SharedValues.class, shared);
+    state
+        .services()
+        .require(NamedActors.class)
+        .findOlderWorkerWith(() -> findWorkerOfRelease14(state.nodes()));
     var traces = new TraceService(services, () -> current.get().components().engine());
     if (!state.settings().worker()) {
       var role = new ShippingRole(state.nodes());
@@ -129,6 +138,7 @@ final class ProgramServices {
     support.healthChecks().forEach(state.diagnostics()::addCheck);
     state.services().provideBuiltIn(WorkerSupport.class, support);
     state.services().provideBuiltIn(TaskScopes.class, support);
+    state.services().provideBuiltIn(NameHost.class, support.names());
     startActors(state, services, support.actors());
     services.closeFirst(support);
     var timeline = new TimelineCommand(support.history(), () -> current.get().components().pools());
@@ -144,6 +154,13 @@ final class ProgramServices {
     var _ = RestartGuard.ofLoss(actors.census()::previewLoss).addTo(services);
     Registration handover = services.beforeRemoval(new LossNotice(actors.census()::previewLoss));
     var _ = services.beforeLeaving(handover::close);
+  }
+
+  private static Optional<NodeId> findWorkerOfRelease14(NodeManager nodes) {
+    return nodes.snapshot().stream()
+        .filter(each -> Release14.isWorker(each.info(), each.roles()))
+        .map(each -> each.info().id())
+        .findFirst();
   }
 
   /** Releases the resources of all programs. Idempotent. */

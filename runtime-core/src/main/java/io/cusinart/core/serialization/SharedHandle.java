@@ -9,6 +9,7 @@ import com.esotericsoftware.kryo.io.Output;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Shared;
 import io.cusinart.core.internal.handles.ActorAddress;
+import io.cusinart.core.internal.handles.NamedHandle;
 import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.internal.handles.SpawnedHandle;
 import java.util.function.Function;
@@ -45,6 +46,13 @@ public final class SharedHandle<T> implements Shared<T> {
     /** Returns the proxy through which a decoded handle calls its actor. */
     default SpawnedHandle.Proxy proxyOf(ActorAddress actor) {
       throw new RuntimeFailure.Invalid(actor + " can only be called from a node of its cluster");
+    }
+
+    /** Returns the link through which a decoded handle calls its named actor. */
+    default NamedHandle.Link linkOf(NamedHandle.State actor) {
+      throw new RuntimeFailure.Invalid(
+          "the actor [%s] can only be called from a node of its cluster"
+              .formatted(actor.definition().name()));
     }
 
     /** Returns a shared result, or the elements of a part, that a running task depends on. */

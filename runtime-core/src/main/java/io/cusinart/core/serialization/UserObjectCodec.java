@@ -7,6 +7,7 @@ import io.cusinart.api.Stages;
 import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.internal.handles.ListEncoder;
+import io.cusinart.core.internal.handles.NamedHandle;
 import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.internal.handles.SpawnedHandle;
 import io.cusinart.core.internal.handles.TimeFormat;
@@ -396,6 +397,11 @@ public final class UserObjectCodec {
     @Override
     public SpawnedHandle.Proxy proxyOf(ActorAddress actor) {
       return started().proxyOf(actor);
+    }
+
+    @Override
+    public NamedHandle.Link linkOf(NamedHandle.State actor) {
+      return started().linkOf(actor);
     }
 
     private SharedHandle.Store started() {

@@ -8,6 +8,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.Util;
 import io.cusinart.api.internal.IndexedNames;
+import io.cusinart.core.internal.handles.NamedHandle;
 import io.cusinart.core.internal.handles.ResultFormat;
 import io.cusinart.core.internal.handles.ResultHandle;
 import io.cusinart.core.internal.handles.SpawnedHandle;
@@ -451,6 +452,9 @@ final class WireClasses implements ClassResolver {
     }
     if (type == SpawnedHandle.class) {
       return new Named(type, new SpawnedHandleSerializer(), names.of(type));
+    }
+    if (type == NamedHandle.class) {
+      return new Named(type, new NamedHandleSerializer(), names.of(type));
     }
     if (type == ResultHandle.class) {
       return new Named(type, new CaptureCollector.ResultSerializer(), names.of(type), CUSTOM);

@@ -10,6 +10,7 @@ import io.cusinart.api.TaskId;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.internal.handles.ActorAddress;
+import io.cusinart.core.internal.handles.NamedHandle;
 import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.internal.handles.SpawnedHandle;
 import io.cusinart.core.protocol.Origin;
@@ -80,6 +81,8 @@ public final class SharedValues implements SharedHandle.Store {
   private final RetainedValues retained = new RetainedValues();
   private final CompletableFuture<BiFunction<ResultRef, UserObjectCodec, @Nullable Object>>
       results = new CompletableFuture<>();
+  private final CompletableFuture<BiFunction<NamedHandle.State, UserObjectCodec, NamedHandle.Link>>
+      links = new CompletableFuture<>();
   private final CompletableFuture<BiFunction<ActorAddress, UserObjectCodec, SpawnedHandle.Proxy>>
       proxies = new CompletableFuture<>();
   private final String self;
@@ -181,6 +184,17 @@ public final class SharedValues implements SharedHandle.Store {
     return Stages.join(proxies).apply(actor, codec);
   }
 
+  /** Sets the function by which decoded handles reach their named actors. */
+  public void findLinksWith(
+      BiFunction<NamedHandle.State, UserObjectCodec, NamedHandle.Link> finder) {
+    links.complete(finder);
+  }
+
+  @Override
+  public NamedHandle.Link linkOf(NamedHandle.State actor) {
+    return Stages.join(links).apply(actor, codec);
+  }
+
   /**
    * Returns a shared result, which is decoded only once while it stays in the cache. Blocks.
    *
@@ -246,6 +260,11 @@ public final class SharedValues implements SharedHandle.Store {
       @Override
       public SpawnedHandle.Proxy proxyOf(ActorAddress actor) {
         return Stages.join(proxies).apply(actor, valueCodec);
+      }
+
+      @Override
+      public NamedHandle.Link linkOf(NamedHandle.State actor) {
+        return Stages.join(links).apply(actor, valueCodec);
       }
 
       @Override

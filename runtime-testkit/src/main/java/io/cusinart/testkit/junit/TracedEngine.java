@@ -14,6 +14,7 @@ import io.cusinart.api.SharedResult;
 import io.cusinart.api.TaskHandle;
 import io.cusinart.api.actors.ActorHandle;
 import io.cusinart.api.actors.ActorOptions;
+import io.cusinart.api.actors.NamedActor;
 import io.cusinart.core.engine.NodeEngine;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Flow;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An engine that adds to the trace every task that did not complete at its first attempt.
@@ -150,6 +152,15 @@ record TracedEngine(ExecutionEngine engine, ClusterTrace trace) implements Execu
   @Override
   public <T> ActorHandle<T> spawn(ActorHandle.Factory<T> factory, ActorOptions options) {
     return engine.spawn(factory, options);
+  }
+
+  @Override
+  public <T> NamedActor<T> named(
+      String name,
+      Class<? super T> type,
+      ActorHandle.@Nullable Factory<T> factory,
+      ActorOptions options) {
+    return engine.named(name, type, factory, options);
   }
 
   @Override

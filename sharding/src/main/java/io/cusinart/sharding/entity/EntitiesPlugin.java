@@ -1,5 +1,6 @@
 package io.cusinart.sharding.entity;
 
+import io.cusinart.core.internal.names.NameStore;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
 import java.util.Optional;
@@ -26,7 +27,7 @@ public final class EntitiesPlugin implements NodePlugin {
 
   @Override
   public Set<Class<?>> provides() {
-    return Set.of(Entities.class);
+    return Set.of(Entities.class, NameStore.class);
   }
 
   @Override

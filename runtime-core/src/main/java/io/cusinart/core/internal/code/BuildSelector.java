@@ -21,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 
 /**
  * The worker's side of code shipping: selects the classes for the tasks of each client, by one
@@ -64,6 +65,7 @@ public final class BuildSelector {
   private final BuildRelay relay;
   private final PeerClient<CodeMessage, CodeMessage> peers;
   private final Map<Key, CompletableFuture<BuildChoice>> choices = new ConcurrentHashMap<>();
+  private volatile LongPredicate kept = _ -> false;
 
   /** Starts the selector of a worker with this class path. */
   public BuildSelector(Parts parts, ClassPath classPath) {
@@ -79,10 +81,18 @@ public final class BuildSelector {
         parts
             .kernel()
             .membership()
-            .onChange(
-                view -> choices.keySet().removeIf(key -> view.member(key.program()).isEmpty()));
+            .onChange(view ->
+                choices
+                    .keySet()
+                    .removeIf(
+                        key -> view.member(key.program()).isEmpty() && !kept.test(key.program())));
     var _ =
         parts.kernel().membership().onChange(new PeerBuilds(parts.kernel(), own, peers)::onMembers);
+  }
+
+  /** Sets the test for the ended programs whose tasks may still arrive. It must not block. */
+  public void keepChoicesOf(LongPredicate programs) {
+    kept = programs;
   }
 
   private static boolean isRetired(CompletableFuture<BuildChoice> choice) {

@@ -22,6 +22,7 @@ import io.cusinart.core.internal.debug.StackCommands;
 import io.cusinart.core.internal.debug.TaskRecorder;
 import io.cusinart.core.internal.faults.FailureReporter;
 import io.cusinart.core.internal.history.AttemptHistory;
+import io.cusinart.core.internal.names.NameHost;
 import io.cusinart.core.internal.spawned.ActorHost;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.program.ProgramEnvironment;
@@ -57,6 +58,7 @@ public final class WorkerSupport implements TaskScopes {
   private final ProgramLifecycle programs;
   private final LeftoverMonitor leftovers;
   private final ActorHost actors;
+  private final NameHost names;
   private final HotspotCommands hotspots;
 
   /** The values of the tasks that use the worker's own classes. */
@@ -82,6 +84,7 @@ public final class WorkerSupport implements TaskScopes {
     this.failures = kernel.service(FailureReporter.class);
     this.builds = new BuildLoader(worker, settings, classPath);
     this.actors = new ActorHost(kernel.membership(), worker.codec(), kernel.maxHeapBytes(), this);
+    this.names = new NameHost(kernel, actors, worker.codec(), this::endProgram);
     this.programs = new ProgramLifecycle(kernel, this::endProgram);
     this.selector =
         new BuildSelector(
@@ -94,6 +97,7 @@ public final class WorkerSupport implements TaskScopes {
                 new AuditLog(),
                 programs::environmentOf),
             classPath);
+    selector.keepChoicesOf(names::holds);
     this.outputs = new OutputSenders(kernel);
     this.recorder =
         new TaskRecorder(
@@ -154,6 +158,10 @@ public final class WorkerSupport implements TaskScopes {
 
   private void endProgram(long program) {
     actors.endProgram(program);
+    names.endProgram(program);
+    if (names.holds(program)) {
+      return;
+    }
     builds.endProgram(program);
     worker.shared().endProgram(program);
     if (values.isUsedBy(program)) {
@@ -190,6 +198,11 @@ public final class WorkerSupport implements TaskScopes {
   /** Returns the spawned actors. */
   public ActorHost actors() {
     return actors;
+  }
+
+  /** Returns the named actors. */
+  public NameHost names() {
+    return names;
   }
 
   /** Returns the shipped builds. */

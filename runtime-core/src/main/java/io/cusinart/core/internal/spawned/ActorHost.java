@@ -44,6 +44,10 @@ public final class ActorHost {
   private final TaskScopes programs;
   private final ActorCensus census;
   private final BatchRunner batches;
+
+  /** The labels of the actors that do not end with their programs. */
+  private final Map<UUID, String> kept = new ConcurrentHashMap<>();
+
   private final Map<UUID, HostedActor> actors = new ConcurrentHashMap<>();
 
   /** Whether the worker has begun to stop. Its closed actors then stay in the map. */
@@ -92,7 +96,7 @@ public final class ActorHost {
     try {
       Class<?> made = actor.create(request.factory(), task, request.timeout());
       actor.services.requireTellsOfFactory();
-      String type = nameOf(made);
+      String type = kept.getOrDefault(request.id(), nameOf(made));
       actor.type = type;
       census.describe(
           request.id(), type, view.member(program).map(PeerId::toString).orElse("a program"));
@@ -134,7 +138,8 @@ public final class ActorHost {
       return Answer.of(new Results(own, List.of(), null), false);
     }
     HostedActor actor = actors.get(batch.id());
-    long program = actor == null ? 0 : actor.scope.program();
+    // The answers of a named actor outlast the program that has spawned it.
+    long program = actor == null || kept.containsKey(batch.id()) ? 0 : actor.scope.program();
     return batches.run(batch, program, task, () -> run(batch.id(), batch.calls(), task));
   }
 
@@ -205,8 +210,23 @@ public final class ActorHost {
 
   /** Ends the actors of a program. Does not block. */
   public void endProgram(long program) {
-    endAll(scope -> scope.program() == program);
+    actors.forEach((id, actor) -> {
+      if (actor.scope.program() == program && !kept.containsKey(id)) {
+        release(id);
+      }
+    });
     batches.endProgram(program);
+  }
+
+  /** Lets an actor outlive its program until it is released. Must be called by its factory. */
+  public void keep(UUID id, String label) {
+    kept.put(id, label);
+  }
+
+  /** Ends an actor, unless it has ended. Does not block. */
+  public void release(UUID id) {
+    kept.remove(id);
+    end(id);
   }
 
   private void endActorsOfEarlierIncarnations() {

@@ -1,0 +1,63 @@
+package io.cusinart.api.actors;
+
+import io.cusinart.api.ExecutionEngine;
+import io.cusinart.api.RuntimeFailure;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A handle to the actor of a name, which all programs of a cluster share. Created by {@link
+ * ExecutionEngine#named}. Thread-safe. It may be sent like any handle, and handles of one name are
+ * equal.
+ *
+ * <p>The actor lives until it is {@linkplain #stop stopped}, or until all programs that have asked
+ * for its name have ended. If its object is gone, the next call has the factory create another.
+ *
+ * <p><b>Lost state.</b> If the new object lacks the last state of the old one, each handle throws
+ * {@link RuntimeFailure.Indeterminate} once, from a call other than {@code read}. It does not for
+ * an actor {@linkplain ActorOptions#withRestarts with restarts}, whose factory rebuilds the state,
+ * unless the object is {@link Checkpointed}.
+ *
+ * @param <T> type of the object
+ */
+public interface NamedActor<T> extends ActorHandle<T> {
+
+  /** Returns the name. */
+  String name();
+
+  /**
+   * Returns a proxy whose methods are {@linkplain #call calls} of this handle. Unlike lambdas, they
+   * also reach an object that another build has created.
+   *
+   * @param type an interface of the object. Interfaces and the types of parameters are matched by
+   *     their simple names
+   */
+  <I> I as(Class<I> type);
+
+  /**
+   * Saves the state of a {@link Checkpointed} object, after the earlier calls of this handle.
+   * Blocks.
+   *
+   * @throws RuntimeFailure.Indeterminate if calls may have been lost with an object since this
+   *     handle was created or this method was last called; repeat them. Each thread that has made
+   *     such calls gets the exception
+   * @throws RuntimeFailure.Invalid if the object is not {@code Checkpointed}
+   */
+  void checkpoint();
+
+  /**
+   * Closes this handle and the object, whoever else uses it. The next call of another handle
+   * creates a new object. A checkpoint stays. Blocks.
+   */
+  void stop();
+
+  /** Returns a stage that completes when this handle is closed, because a name outlasts objects. */
+  @Override
+  CompletionStage<String> ended();
+
+  /**
+   * Waits for the calls of this handle, and makes a {@linkplain #checkpoint checkpoint} if the
+   * object has unsaved calls. The actor lives on. Blocks.
+   */
+  @Override
+  void close();
+}

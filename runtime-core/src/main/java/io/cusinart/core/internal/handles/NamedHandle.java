@@ -1,0 +1,299 @@
+package io.cusinart.core.internal.handles;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.NodeId;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Target;
+import io.cusinart.api.actors.NamedActor;
+import io.cusinart.core.services.PeerId;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The handle of a named actor. It reports the loss of state, and leaves the delivery of calls to a
+ * {@link Link} of the node that has created or decoded it. Thread-safe.
+ *
+ * @param <T> type of the object
+ */
+public final class NamedHandle<T> implements NamedActor<T> {
+
+  /** The restarts in the address of a named actor, which has a successor however it ends. */
+  public static final int ENDLESS_RESTARTS = Integer.MAX_VALUE;
+
+  /**
+   * What a program has asked for. Immutable by convention.
+   *
+   * @param type the simple name of the expected class or interface
+   * @param factory empty if the program only looks for the actor
+   * @param rebuilds whether the program accepts a new object in place of the old one
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record Definition(
+      String name,
+      String type,
+      byte[] factory,
+      Target target,
+      Duration timeout,
+      long memoryBytes,
+      boolean rebuilds) {}
+
+  /**
+   * One object of a name. Immutable.
+   *
+   * @param label its class and name, for messages
+   * @param program the one whose build the object has
+   * @param lineage equal to that of its predecessor only if it has all of that one's state
+   */
+  public record Instance(
+      UUID id,
+      PeerId worker,
+      String label,
+      ActorAddress.Program program,
+      long lineage,
+      boolean checkpointed) {}
+
+  /**
+   * The encoded form of a handle. Immutable.
+   *
+   * @param user the program for which the worker keeps the object
+   * @param lineage the last one of which the handle's caller knows
+   */
+  public record State(Definition definition, Instance instance, long user, long lineage) {}
+
+  /** The purpose of a call. {@code FLUSH} saves only if the object has unsaved calls. */
+  public enum Kind {
+    CALL,
+    TELL,
+    READ,
+    SAVE,
+    FLUSH
+  }
+
+  /** The result of a call that has not run. */
+  public record Refusal(String reason, boolean temporary) {}
+
+  /** The way from one node to the objects of a name. Thread-safe. */
+  public interface Link {
+    /** Returns the handle that delivers calls to the current object. May block. */
+    SpawnedHandle<Object> actor();
+
+    /** Copies a call, and returns it in the form that a named object takes. */
+    Call<Object, @Nullable Object> wrap(Kind kind, @Nullable Object call);
+
+    /** Like {@link #wrap}, for a tell. */
+    Action<Object> wrapTell(Object action);
+
+    /** Returns the last known object. */
+    Instance instance();
+
+    /** Returns the number of replacements that this link has seen. */
+    int generation();
+
+    /** Returns the state of a handle that knows this lineage. */
+    State stateWith(long lineage);
+
+    /** Tests if the node's engine is open. */
+    boolean isOpen();
+  }
+
+  private final State initial;
+  private final Function<State, Link> links;
+  private final AtomicLong lineageOfCalls;
+  private final AtomicLong lineageOfCheckpoint;
+
+  /** The lineage at a thread's first call since its last checkpoint. */
+  @SuppressWarnings("ThreadLocalUsage") // Each thread must learn of its own lost calls.
+  private final ThreadLocal<@Nullable AtomicLong> lineageOfThread = new ThreadLocal<>();
+
+  private final CompletableFuture<String> closed = new CompletableFuture<>();
+  private volatile @Nullable Link link;
+
+  /** Creates a handle that asks for its link when it is first used. */
+  public NamedHandle(State initial, Function<State, Link> links) {
+    this.initial = initial;
+    this.links = links;
+    this.lineageOfCalls = new AtomicLong(initial.lineage());
+    this.lineageOfCheckpoint = new AtomicLong(initial.lineage());
+  }
+
+  private synchronized Link link() {
+    Link known = link == null ? links.apply(initial) : link;
+    link = known;
+    return known;
+  }
+
+  /** Returns the encoded form. */
+  public State state() {
+    Link known = link;
+    return known == null ? initial : known.stateWith(lineageOfCalls.get());
+  }
+
+  private SpawnedHandle<Object> actor() {
+    if (closed.isDone()) {
+      throw new RuntimeFailure.Invalid(closed.resultNow() + "; ask for the name again");
+    }
+    return link().actor();
+  }
+
+  /** Runs before and after a call, because the object may be replaced while the call is queued. */
+  private void reportLoss(AtomicLong known) {
+    Instance now = link().instance();
+    if (known.getAndSet(now.lineage()) != now.lineage()
+        && (now.checkpointed() || !initial.definition().rebuilds())) {
+      lineageOfCalls.set(now.lineage());
+      throw new RuntimeFailure.Indeterminate(
+          (now.checkpointed()
+                  ? "the actor [%s] was replaced, and has lost the calls since its last checkpoint; repeat them"
+                  : "the actor [%s] was replaced, and has lost its state; implement Checkpointed, or pass withRestarts if its factory rebuilds the state")
+              .formatted(name()));
+    }
+  }
+
+  private SpawnedHandle<Object> intactActor() {
+    SpawnedHandle<Object> actor = actor();
+    reportLoss(lineageOfCalls);
+    if (lineageOfThread.get() == null) {
+      lineageOfThread.set(new AtomicLong(lineageOfCalls.get()));
+    }
+    return actor;
+  }
+
+  @SuppressWarnings({
+    "unchecked",
+    "TypeParameterUnusedInFormals"
+  }) // checked by the caller's compiler
+  private <R extends @Nullable Object> R resultOf(@Nullable Object reply, AtomicLong lineage) {
+    if (reply instanceof Refusal(String reason, boolean temporary)) {
+      throw temporary
+          ? new RuntimeFailure.Unavailable(reason, Duration.ZERO)
+          : new RuntimeFailure.Invalid(reason);
+    }
+    reportLoss(lineage);
+    return (R) reply;
+  }
+
+  @Override
+  public <R extends @Nullable Object> R call(Call<? super T, R> call) {
+    var wrapped = link().wrap(Kind.CALL, requireNonNull(call, "call"));
+    return resultOf(intactActor().call(wrapped), lineageOfCalls);
+  }
+
+  @Override
+  public void run(Action<? super T> action) {
+    var wrapped = link().wrap(Kind.CALL, requireNonNull(action, "action"));
+    var _ = resultOf(intactActor().call(wrapped), lineageOfCalls);
+  }
+
+  @Override
+  public <R extends @Nullable Object> CompletionStage<R> ask(Call<? super T, R> call) {
+    var wrapped = link().wrap(Kind.CALL, requireNonNull(call, "call"));
+    return intactActor().ask(wrapped).thenApply(reply -> resultOf(reply, lineageOfCalls));
+  }
+
+  @Override
+  public void tell(Action<? super T> action) {
+    intactActor().tell(link().wrapTell(requireNonNull(action, "action")));
+  }
+
+  @Override
+  public <R extends @Nullable Object> CompletableFuture<R> read(Call<? super T, R> call) {
+    return read(call, initial.definition().timeout());
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // The caller's compiler has checked the type of the result.
+  public <R extends @Nullable Object> CompletableFuture<R> read(
+      Call<? super T, R> call, Duration timeout) {
+    var wrapped = (Call<Object, R>) link().wrap(Kind.READ, requireNonNull(call, "call"));
+    return actor().read(wrapped, timeout);
+  }
+
+  @Override
+  public int generation() {
+    return link().generation();
+  }
+
+  @Override
+  public <I> I as(Class<I> type) {
+    return MethodCall.proxyOf(this, type);
+  }
+
+  @Override
+  public void checkpoint() {
+    if (!link().instance().checkpointed()) {
+      throw new RuntimeFailure.Invalid(
+          "the actor [%s] has no checkpoints; let its class implement Checkpointed"
+              .formatted(name()));
+    }
+    Object reply = actor().call(link().wrap(Kind.SAVE, null));
+    AtomicLong own = lineageOfThread.get();
+    if (!(reply instanceof Refusal)) {
+      lineageOfThread.remove();
+    }
+    var _ = resultOf(reply, lineageOfCheckpoint);
+    if (own != null) {
+      reportLoss(own);
+    }
+  }
+
+  @Override
+  public void close() {
+    finish(false);
+  }
+
+  @Override
+  public void stop() {
+    finish(true);
+  }
+
+  private void finish(boolean stop) {
+    try {
+      if (!closed.isDone() && link().isOpen()) {
+        SpawnedHandle<Object> actor = actor();
+        try (var _ = stop ? actor : null) {
+          Object reply = actor.call(link().wrap(Kind.FLUSH, null));
+          boolean saves = link().instance().checkpointed();
+          var _ = resultOf(reply, saves ? lineageOfCheckpoint : lineageOfCalls);
+        }
+      }
+    } finally {
+      closed.complete("this handle of the actor [%s] was closed".formatted(name()));
+    }
+  }
+
+  @Override
+  public String name() {
+    return initial.definition().name();
+  }
+
+  @Override
+  public NodeId node() {
+    return state().instance().worker().id();
+  }
+
+  @Override
+  public CompletionStage<String> ended() {
+    return closed.minimalCompletionStage();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof NamedHandle<?> handle && name().equals(handle.name());
+  }
+
+  @Override
+  public int hashCode() {
+    return name().hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return "NamedActor[%s on %s]".formatted(name(), node());
+  }
+}

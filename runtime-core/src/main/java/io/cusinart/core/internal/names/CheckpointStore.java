@@ -1,0 +1,28 @@
+package io.cusinart.core.internal.names;
+
+import io.cusinart.api.actors.Checkpointed;
+import java.io.IOException;
+
+/** The saved states of named actors. Thread-safe; all methods block. */
+public interface CheckpointStore {
+
+  /** One object's right to save the state of a name. Not thread-safe. */
+  interface Checkpoint {
+    /** Returns a number that a successor keeps only if it has loaded the object's last state. */
+    long lineage();
+
+    /**
+     * Saves the state. Returns false, and changes nothing, if another object has opened it since.
+     *
+     * @param last whether the object takes no further calls
+     */
+    boolean save(boolean last) throws IOException;
+  }
+
+  /**
+   * Loads the state of a name into an object, and keeps all earlier objects from saving.
+   *
+   * @param type the simple name of a type that each object which loads this state must have
+   */
+  Checkpoint open(String name, String type, Checkpointed object) throws IOException;
+}
