@@ -1,8 +1,9 @@
 # shellcheck shell=bash disable=SC2154
 # The recipes of docs/guide/spring-boot.md. examples/run sources this file.
 
-spring_recipes=(spring_4 spring_3 spring_4_minimal spring_3_without_bom spring_devtools spring_client spring_replicas)
+spring_recipes=(spring_4 spring_3 spring_4_minimal spring_3_without_bom spring_devtools spring_client spring_actors spring_replicas)
 shop=
+declare -A replicas=()
 
 start_shop() { # JAVA-ARGUMENT...
   "${java[@]}" "$@" --server.address=127.0.0.1 --server.port=0 >shop.log 2>&1 &
@@ -22,6 +23,7 @@ await_shop() { # STARTS
 stop_shop() {
   [[ -z $shop ]] || { kill "$shop" && wait "$shop"; } || true
   shop=
+  for name in "${!replicas[@]}"; do stop_replica "$name"; done
 }
 
 # Requests a page until it matches. Its status follows its body.
@@ -135,6 +137,69 @@ recipe_spring_client() {
     expect_invoices invoice
     stop_server
   done
+}
+
+start_replica() { # NAME
+  "${java[@]}" -jar target/shop.jar --server.address=127.0.0.1 --server.port=0 --cusinart.node.worker=false \
+    "--cusinart.node.seeds=$(awk '/^node-. is up/ { print $5 }' server.log | sort -u | paste -sd,)" >"replica-$1.log" 2>&1 &
+  replicas[$1]=$!
+  await_visits "$1"
+}
+
+stop_replica() { # NAME
+  { kill "${replicas[$1]}" && wait "${replicas[$1]}"; } || true
+  unset "replicas[$1]"
+}
+
+await_visits() { # NAME
+  local deadline=$((SECONDS + 300)) before
+  before=$(grep -c '^visit ' "replica-$1.log" || true)
+  until (($(grep -c '^visit ' "replica-$1.log") >= before + 30)); do
+    { kill -0 "${replicas[$1]}" && ((SECONDS < deadline)); } || fail "replica $1 records no visits"
+    sleep 0.2
+  done
+}
+
+# Checks that the actors hold each acknowledged visit once, and prints the ids of their objects.
+audit_visits() {
+  grep -h '^visit ' replica-*.log | sort >acknowledged.txt
+  timeout 120 "$root/cusinart" submit "$root/examples/spring-actors/Audit.java" >audit.log 2>&1 || fail "the audit"
+  grep '^visit ' audit.log | sort >held.txt
+  [[ -z $(comm -23 acknowledged.txt held.txt) ]] || fail "visits were lost"
+  [[ -z $(uniq -d held.txt) ]] || fail "visits were repeated"
+  grep '^object ' audit.log
+}
+
+# Two replicas share three named actors, while first the replicas and then the workers are replaced.
+recipe_spring_actors() {
+  local -x XDG_STATE_HOME=$PWD/state XDG_CONFIG_HOME=$PWD/config
+  local before after
+  copy_example spring-boot
+  rm src/main/java/shop/ReportSchedule.java
+  cp "$root/examples/spring-actors/Visits.java" src/main/java/shop
+  maven package
+  start_server "nodes are up" "$root/cusinart" up --nodes 3 --no-dashboard --service files
+  start_replica a
+  start_replica b
+  before=$(audit_visits)
+
+  stop_replica a
+  start_replica c
+  stop_replica b
+  start_replica d
+  after=$(audit_visits)
+  [[ $after == "$before" ]] || fail "the actors have not outlived their spawner"
+  echo "the replicas were replaced, and the same objects hold all $(wc -l <acknowledged.txt) visits"
+
+  for worker in node-1 node-2 node-3; do
+    timeout 300 "$root/cusinart" restart "$worker" >restart.log 2>&1 || fail "the restart of $worker"
+    await_visits c
+    await_visits d
+  done
+  after=$(audit_visits)
+  ! grep -F "$before" <<<"$after" || fail "an object has outlived its worker"
+  ! grep -m 1 'RuntimeFailure.Indeterminate' replica-[cd].log || fail "a replica was told of a loss"
+  echo "the workers were restarted, and new objects hold all $(wc -l <acknowledged.txt) visits"
 }
 
 recipe_spring_replicas() {
