@@ -11,6 +11,8 @@ import io.cusinart.api.actors.NamedActor;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.internal.names.CheckpointStore.Checkpoint;
 import io.cusinart.core.internal.names.NameStore;
+import io.cusinart.sharding.entity.Entities;
+import io.cusinart.sharding.entity.Entity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -91,6 +93,28 @@ final class NamedActorsTest extends ClientOfTwoNodes {
     FilesCluster.await(() -> assertThat(names.find("private")).isEmpty());
     assertThat(increment(shared)).isEqualTo(2);
     assertThat(increment(counter(engine, "private"))).isOne();
+  }
+
+  /** The state of a name, as its protocol page describes it. */
+  record StoredName(String actor, String worker, long incarnation)
+      implements Entity<StoredName, String, StoredName> {
+    @Override
+    public Next<StoredName, StoredName> on(String command) {
+      return reply(this);
+    }
+  }
+
+  @Test
+  void entityOfANameHasTheDocumentedComponents() {
+    NamedActor<AtomicInteger> counter = counter(engine, "stored");
+    var names =
+        Entities.open(client.services()).stored("cusinart-actor-name", new StoredName("", "", 0));
+
+    StoredName stored = Stages.join(names.ask("stored", "read"));
+
+    assertThat(stored.actor()).hasSize(36);
+    assertThat(stored.worker()).isEqualTo(counter.node().value());
+    assertThat(stored.incarnation()).isEqualTo(cluster.node(stored.worker()).self().incarnation());
   }
 
   @Test

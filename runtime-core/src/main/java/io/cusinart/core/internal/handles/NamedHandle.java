@@ -164,10 +164,8 @@ public final class NamedHandle<T> implements NamedActor<T> {
     return actor;
   }
 
-  @SuppressWarnings({
-    "unchecked",
-    "TypeParameterUnusedInFormals"
-  }) // checked by the caller's compiler
+  // The caller's compiler has checked the type of the result, and whether it may be null.
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"})
   private <R extends @Nullable Object> R resultOf(@Nullable Object reply, AtomicLong lineage) {
     if (reply instanceof Refusal(String reason, boolean temporary)) {
       throw temporary
