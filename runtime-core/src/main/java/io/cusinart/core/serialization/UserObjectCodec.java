@@ -3,13 +3,8 @@ package io.cusinart.core.serialization;
 import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import com.typesafe.config.Config;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.api.Stages;
-import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.internal.handles.ListEncoder;
-import io.cusinart.core.internal.handles.NamedHandle;
-import io.cusinart.core.internal.handles.ResultRef;
-import io.cusinart.core.internal.handles.SpawnedHandle;
 import io.cusinart.core.internal.handles.TimeFormat;
 import io.cusinart.core.internal.libraries.LibraryConflicts;
 import io.cusinart.core.internal.schemas.EditedClassException;
@@ -24,7 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -375,49 +369,6 @@ public final class UserObjectCodec {
     store.complete(newStore);
   }
 
-  /**
-   * The store of decoded handles. A node may receive tasks shortly before its store has started.
-   */
-  private final class StartedStore implements SharedHandle.Store {
-    @Override
-    public Object get(String owner, long id) {
-      return started().get(owner, id);
-    }
-
-    @Override
-    public Object get(String owner, long id, Function<Payload, Object> decoder) {
-      return started().get(owner, id, decoder);
-    }
-
-    @Override
-    public @Nullable Object readResult(ResultRef ref) {
-      return started().readResult(ref);
-    }
-
-    @Override
-    public SpawnedHandle.Proxy proxyOf(ActorAddress actor) {
-      return started().proxyOf(actor);
-    }
-
-    @Override
-    public NamedHandle.Link linkOf(NamedHandle.State actor) {
-      return started().linkOf(actor);
-    }
-
-    private SharedHandle.Store started() {
-      return store.isDone()
-          ? store.resultNow()
-          : Stages.join(store.copy().orTimeout(1, TimeUnit.MINUTES));
-    }
-
-    @Override
-    public void close(String owner, long id) {
-      if (store.isDone()) {
-        store.resultNow().close(owner, id);
-      }
-    }
-  }
-
   /** Encodes a handle in place of its value, so that the payload names the classes of both. */
   public Payload packHandle(SharedHandle<?> handle, Payload value) {
     return pack(handle).withClassesOf(value).withCaptures(value.captures());
@@ -441,7 +392,7 @@ public final class UserObjectCodec {
     try {
       BooleanSupplier allowsBuild = () -> allowsBuildClasses.getAsBoolean();
       var session = new KryoSession(settings, policy, serializers, allowsBuild, kept);
-      session.useStore(new StartedStore());
+      session.useStore(new StartedStore(store));
       return session;
     } catch (LinkageError failed) {
       throw new RuntimeFailure.Invalid(
