@@ -140,6 +140,7 @@ recipe_spring_client() {
 }
 
 start_replica() { # NAME
+  : >"replica-$1.log"
   "${java[@]}" -jar target/shop.jar --server.address=127.0.0.1 --server.port=0 --cusinart.node.worker=false \
     "--cusinart.node.seeds=$(awk '/^node-. is up/ { print $5 }' server.log | sort -u | paste -sd,)" >"replica-$1.log" 2>&1 &
   replicas[$1]=$!
