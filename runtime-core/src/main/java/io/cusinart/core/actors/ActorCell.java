@@ -150,7 +150,8 @@ final class ActorCell<M> implements ActorLink.Listener {
   <R> CompletionStage<R> ask(
       PeerId peer, Function<ReplyTo<R>, ? extends M> factory, Duration timeout) {
     CompletableFuture<R> reply = newFuture(node.scheduler());
-    Letter letter = encodeRequest(factory);
+    // The sign tells the peer that the reply may overtake its other letters.
+    Letter letter = encodeRequest(-asks.nextRequest(), factory);
     try {
       sendRequest(peer, letter, timeout, asks.completing(reply));
     } catch (RuntimeFailure.Unavailable tooMany) {
@@ -167,7 +168,11 @@ final class ActorCell<M> implements ActorLink.Listener {
     if (!mailbox.hasRoomForAction()) {
       throw PendingAsks.notSent(mailbox.describeRefusal());
     }
-    sendRequest(peer, encodeRequest(factory), timeout, PendingAsks.queuing(handler, mailbox));
+    sendRequest(
+        peer,
+        encodeRequest(asks.nextRequest(), factory),
+        timeout,
+        PendingAsks.queuing(handler, mailbox));
   }
 
   /** Returns a future that a caller may wait for, also in a simulation. */
@@ -175,8 +180,7 @@ final class ActorCell<M> implements ActorLink.Listener {
     return scheduler instanceof SimulatedTime time ? time.newFuture() : new CompletableFuture<>();
   }
 
-  private <R> Letter encodeRequest(Function<ReplyTo<R>, ? extends M> factory) {
-    long request = asks.nextRequest();
+  private <R> Letter encodeRequest(long request, Function<ReplyTo<R>, ? extends M> factory) {
     byte[] body = codec.encodeMessage(factory.apply(new ReplyTo<>(self, request)));
     return new Letter(Letter.MESSAGE, request, body);
   }

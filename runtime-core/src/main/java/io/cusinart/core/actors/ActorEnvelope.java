@@ -11,14 +11,17 @@ import java.util.List;
  * @param heard whether the sender has heard the receiver in this session
  * @param letters the content; a heartbeat has none
  * @param credit the limit that {@link FlowControl} sets for the letters in the other direction
+ * @param full whether the sender withholds credit, because its mailbox is full
  */
-record ActorEnvelope(long session, long sequence, boolean heard, List<Letter> letters, long credit)
+record ActorEnvelope(
+    long session, long sequence, boolean heard, List<Letter> letters, long credit, boolean full)
     implements PlainMessage {
 
   /**
    * A message or a reply.
    *
-   * @param request the number of the request that this letter makes or answers; 0 for none
+   * @param request the number of the request that this letter makes or answers; 0 for none. It is
+   *     negative if the reply completes a stage
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Letter(int kind, long request, byte[] body) implements PlainMessage {
@@ -26,5 +29,10 @@ record ActorEnvelope(long session, long sequence, boolean heard, List<Letter> le
     static final int MESSAGE = 1;
     static final int REPLY = 2;
     static final int FAILURE = 3;
+
+    /** Tests if this is the reply for a stage, which has no order with other letters. */
+    boolean mayOvertake() {
+      return kind != MESSAGE && request < 0;
+    }
   }
 }

@@ -95,7 +95,8 @@ final class ActorLink {
   void flush() {
     if (needsFlush()) {
       List<Letter> letters = batch.takeAll();
-      var envelope = new ActorEnvelope(session, sent, true, letters, flow.announceCredit());
+      var envelope =
+          new ActorEnvelope(session, sent, true, letters, flow.announceCredit(), flow.isFull());
       sent += letters.size();
       network.accept(envelope);
     }
@@ -103,22 +104,17 @@ final class ActorLink {
 
   /** Sends the state of this side, which also reveals the loss of its latest letters. */
   void sendHeartbeat() {
-    updateWindow();
+    flow.updateWindow(listener.hasRoom());
     network.accept(
-        new ActorEnvelope(session, sent, state != State.DOWN, List.of(), flow.announceCredit()));
+        new ActorEnvelope(
+            session, sent, state != State.DOWN, List.of(), flow.announceCredit(), flow.isFull()));
   }
 
   /** Tells the peer that it may send more, if that is so and it needs to know. */
   void grantCredit() {
-    updateWindow();
+    flow.updateWindow(listener.hasRoom());
     if (state == State.UP && flow.isCreditDue()) {
       sendHeartbeat();
-    }
-  }
-
-  private void updateWindow() {
-    if (listener.hasRoom()) {
-      flow.openWindow();
     }
   }
 
@@ -147,7 +143,7 @@ final class ActorLink {
   }
 
   private void accept(ActorEnvelope envelope) {
-    flow.onCredit(envelope.credit());
+    flow.onCredit(envelope.credit(), envelope.full());
     State reached = envelope.heard() ? State.UP : State.INIT;
     if (state != State.UP && state != reached) {
       state = reached;

@@ -69,7 +69,9 @@ final class ActorLinks implements PeerHandler<ActorEnvelope, ActorEnvelope> {
 
   /** Takes part in the protocol of an actor until the registration is closed. */
   Registration start(String actor) {
-    var limits = new PeerProtocol.Limits(TICK, 1, MAX_ENVELOPE_BYTES, maxQueuedBytes);
+    long unreadBytes =
+        Math.max(maxQueuedBytes, FlowControl.MAX_IN_FLIGHT_BYTES + MAX_ENVELOPE_BYTES);
+    var limits = new PeerProtocol.Limits(TICK, 1, MAX_ENVELOPE_BYTES, unreadBytes);
     PeerClient<ActorEnvelope, ActorEnvelope> client =
         node.peers().register(new PeerProtocol<>("actor-" + actor, CODEC, CODEC, limits), this);
     synchronized (this) {
@@ -191,7 +193,7 @@ final class ActorLinks implements PeerHandler<ActorEnvelope, ActorEnvelope> {
 
   /** Makes a call, which every peer refuses. */
   private synchronized CompletionStage<ActorEnvelope> probe(PeerId peer, Duration timeout) {
-    var empty = new ActorEnvelope(0, 0, false, List.of(), 0);
+    var empty = new ActorEnvelope(0, 0, false, List.of(), 0, false);
     return Objects.requireNonNull(client).call(peer, empty, timeout);
   }
 

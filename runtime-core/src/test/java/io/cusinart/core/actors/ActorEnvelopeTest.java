@@ -23,7 +23,8 @@ final class ActorEnvelopeTest {
   @Test
   void envelopeKeepsItsEncoding() {
     byte[] body = new ActorCodec<>(String.class, getClass()).encodeMessage("hi");
-    var envelope = new ActorEnvelope(2, 3, true, List.of(new Letter(Letter.MESSAGE, 4, body)), 0);
+    var envelope =
+        new ActorEnvelope(2, 3, true, List.of(new Letter(Letter.MESSAGE, 4, body)), 0, false);
 
     assertThat(HexFormat.of().formatHex(format.encodeUnchecked(envelope))).isEqualTo(GOLDEN);
     assertThat(format.decode(HexFormat.of().parseHex(GOLDEN)))
@@ -33,10 +34,22 @@ final class ActorEnvelopeTest {
 
   @Test
   void creditKeepsItsEncoding() {
-    var heartbeat = new ActorEnvelope(2, 3, true, List.of(), 1_048_577);
+    var heartbeat = new ActorEnvelope(2, 3, true, List.of(), 1_048_577, false);
     byte[] golden = HexFormat.of().parseHex(GOLDEN_WITH_CREDIT);
 
     assertThat(format.encodeUnchecked(heartbeat)).isEqualTo(golden);
     assertThat(format.decode(golden)).isEqualTo(heartbeat);
+  }
+
+  @Test
+  void fullMailboxAndTheRequestOfAStageKeepTheirEncoding() {
+    var envelope =
+        new ActorEnvelope(0, 0, false, List.of(new Letter(Letter.REPLY, -2, new byte[0])), 0, true);
+    String golden = "bf676c65747465727381bf646b696e6402677265717565737421ff6466756c6cf5ff";
+
+    assertThat(HexFormat.of().formatHex(format.encodeUnchecked(envelope))).isEqualTo(golden);
+    assertThat(format.decode(HexFormat.of().parseHex(golden)))
+        .usingRecursiveComparison()
+        .isEqualTo(envelope);
   }
 }

@@ -17,12 +17,14 @@ final class ActorLinkTest implements ActorLink.Listener {
 
   private static final Letter MESSAGE = new Letter(Letter.MESSAGE, 0, BODY);
   private static final Letter REPLY = new Letter(Letter.REPLY, 1, BODY);
+  private static final Letter FOR_STAGE = new Letter(Letter.REPLY, -1, BODY);
   private static final long QUARTER = 256 << 10;
 
   private final List<ActorEnvelope> sent = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
   private final ActorLink link = new ActorLink(new PeerId(new NodeId("b"), 1), sent::add, this);
   private boolean room = true;
+  private boolean peerFull;
   private long sequence;
 
   @Override
@@ -46,7 +48,7 @@ final class ActorLinkTest implements ActorLink.Listener {
   }
 
   private void receive(long credit, Letter... letters) {
-    link.onEnvelope(new ActorEnvelope(0, sequence, true, List.of(letters), credit));
+    link.onEnvelope(new ActorEnvelope(0, sequence, true, List.of(letters), credit, peerFull));
     sequence += letters.length;
   }
 
@@ -69,6 +71,38 @@ final class ActorLinkTest implements ActorLink.Listener {
     receive(2 + 2 * QUARTER);
     assertThat(sentLetters()).isEqualTo(3);
     assertThat(link.heldBytes()).isEqualTo(2 * QUARTER);
+  }
+
+  @Test
+  void onlyTheReplyForAStageOvertakesAndOnlyWhileThePeerIsFull() {
+    receive(1);
+    List.of(MESSAGE, REPLY, FOR_STAGE).forEach(each -> link.send(0, each, 0));
+    assertThat(sentLetters()).isZero();
+
+    peerFull = true;
+    receive(1);
+    assertThat(sent.stream().flatMap(each -> each.letters().stream())).containsExactly(FOR_STAGE);
+
+    peerFull = false;
+    receive(1);
+    link.send(0, FOR_STAGE, 0);
+    receive(1 + 8 * QUARTER);
+    assertThat(sent.stream().flatMap(each -> each.letters().stream()))
+        .containsExactly(FOR_STAGE, MESSAGE, REPLY, FOR_STAGE);
+  }
+
+  @Test
+  void overtakingRepliesWaitForTheRefundOfEarlierOnes() {
+    peerFull = true;
+    receive(1);
+    for (int i = 0; i < 40; i++) {
+      link.send(0, FOR_STAGE, 0);
+    }
+    link.flush();
+    assertThat(sentLetters()).isEqualTo(21);
+
+    receive(1 + 3 * QUARTER);
+    assertThat(sentLetters()).isEqualTo(24);
   }
 
   @Test

@@ -98,6 +98,19 @@ final class PeerActorBacklogTest {
   }
 
   @Test
+  void handlerGetsRepliesFromThePeerThatFillsItsMailbox() {
+    two.onPart = () -> Stages.join(two.ask(one.self(), Fetch::new, ofSeconds(5)));
+    one.sendParts(two, 48, HALF_A_MIB);
+    cluster.advance(ofSeconds(60));
+    assertThat(two.parts).isEqualTo(IntStream.range(0, 48).boxed().toList());
+
+    one.sendParts(two, 7, HALF_A_MIB.repeat(7));
+    cluster.advance(ofSeconds(60));
+    assertThat(two.parts).hasSize(55);
+    assertThat(one.downs).isEmpty();
+  }
+
+  @Test
   void peersCannotUseUpTheReserveForOwnMessages() {
     two.execute(() -> {
       two.work(ofSeconds(2));
