@@ -52,6 +52,13 @@ class Cases {
         System.out.println("pausing in " + pid());
         call("pause", 0);
       }
+      case "start-tool" -> {
+        // The shell exits, so the tool is not even a descendant.
+        var shell = new ProcessBuilder("sh", "-c", "sleep 600 >/dev/null & echo $!").start();
+        System.out.println("tool in " + shell.inputReader().readLine());
+        shell.waitFor();
+        misbehave("pause");
+      }
       case "spin" -> {
         System.out.println("spinning in " + pid());
         while (true) Thread.onSpinWait();

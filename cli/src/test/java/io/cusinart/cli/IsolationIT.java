@@ -157,6 +157,25 @@ final class IsolationIT {
     }
   }
 
+  private static ProcessHandle toolOf(JavaProcess program, int count) {
+    return childOf(program, "tool", count);
+  }
+
+  @Test
+  void theProcessesOfAChildEndWithItOrWithItsWorker() throws IOException {
+    try (var up = new UpProcess(directory, 1, "");
+        var programs = new SubmittedPrograms(directory)) {
+      JavaProcess program = programs.start("submit", program(), "start-tool");
+      ProcessHandle first = toolOf(program, 1);
+      childOf(program, "pausing", 1).destroyForcibly();
+      awaitExit(first);
+
+      ProcessHandle second = toolOf(program, 2);
+      workerOf(up).destroyForcibly();
+      awaitExit(second);
+    }
+  }
+
   @Test
   @Tag("long")
   void aChildWhoseHeapStaysFullFailsItsInput() throws IOException {

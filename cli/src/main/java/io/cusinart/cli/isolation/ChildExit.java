@@ -25,6 +25,10 @@ import java.util.stream.Stream;
  */
 record ChildExit(Class<? extends Error> type, String text, boolean external) {
   private static final int SIGNAL_BASE = 128;
+
+  /** The exit status after SIGINT. */
+  static final int INTERRUPTED = SIGNAL_BASE + 2;
+
   private static final Map<Integer, String> SIGNALS =
       Map.of(1, "SIGHUP", 2, "SIGINT", 9, "SIGKILL", 15, "SIGTERM");
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);

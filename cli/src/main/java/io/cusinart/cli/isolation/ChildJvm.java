@@ -97,11 +97,7 @@ final class ChildJvm {
                 launch(environment);
                 watch(process.resultNow());
               } catch (IOException | InterruptedException | RuntimeFailure failed) {
-                kill();
-                ready.completeExceptionally(
-                    new RuntimeFailure.Invalid(
-                        "a child JVM cannot start: %s; see the log of the node"
-                            .formatted(failed.getMessage())));
+                failStart(failed);
               } finally {
                 ended = true;
                 onChange.run();
@@ -109,6 +105,17 @@ final class ChildJvm {
             });
     thread.setContextClassLoader(commands.loader());
     thread.start();
+  }
+
+  /** Ctrl-C hits a child until it has its own group. The pool then starts another. */
+  private void failStart(Exception cause) {
+    kill();
+    if (!process.isDone() || process.join().onExit().join().exitValue() != ChildExit.INTERRUPTED) {
+      ready.completeExceptionally(
+          new RuntimeFailure.Invalid(
+              "a child JVM cannot start: %s; see the log of the node"
+                  .formatted(cause.getMessage())));
+    }
   }
 
   private void launch(ProgramEnvironment environment) throws IOException {
@@ -160,6 +167,7 @@ final class ChildJvm {
         retire();
       }
     }
+    ChildGroup.kill(pid());
     // A process that the task has forked may keep the socket open.
     var _ = reader.join(KILL_DELAY);
     link.close();
@@ -320,6 +328,7 @@ final class ChildJvm {
     retired = true;
     var _ =
         process.thenAccept(running -> {
+          // A descendant may have left the group, which is killed after the exit.
           List<ProcessHandle> descendants = ChildProcesses.descendantsOf(running.toHandle());
           running.destroyForcibly();
           descendants.forEach(ProcessHandle::destroyForcibly);

@@ -90,6 +90,7 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
 
   /** Connects to the socket that is the only argument, and runs tasks until it is closed. */
   public static void main(String[] args) throws IOException {
+    ChildGroup.create();
     var link =
         new ChildLink(SocketChannel.open(UnixDomainSocketAddress.of(args[0])), Integer.MAX_VALUE);
     var setup = (ChildMessage.Setup) link.receive();
@@ -159,6 +160,8 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
         () -> {
           ChildProcesses.descendantsOf(ProcessHandle.current())
               .forEach(ProcessHandle::destroyForcibly);
+          // The worker may have died, and then cannot do this.
+          ChildGroup.kill(ProcessHandle.current().pid());
           Runtime.getRuntime().halt(0);
         };
     if (pools.attempts().stream().allMatch(each -> each.thread().isEmpty())) {
