@@ -79,7 +79,11 @@ final class IsolationIT {
 
   @Test
   void badInputsFailAloneAndOtherTasksReturnWhatTheyReturnOnTheWorker() throws IOException {
-    try (var up = new UpProcess(directory, 1, TWO_CHILDREN);
+    // The path of a socket cannot be this long.
+    Path temporary = Files.createDirectory(directory.resolve("t".repeat(110)));
+    try (var up =
+            new UpProcess(
+                directory, 1, TWO_CHILDREN, "--jvm-option=-Djava.io.tmpdir=" + temporary);
         var programs = new SubmittedPrograms(directory)) {
       ProcessHandle worker = workerOf(up);
 

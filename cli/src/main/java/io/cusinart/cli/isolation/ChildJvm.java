@@ -44,6 +44,7 @@ final class ChildJvm {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration STACK_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
+  private static final String SOCKET = "link";
   private static final Logger LOG = LoggerFactory.getLogger(ChildJvm.class);
 
   /**
@@ -119,8 +120,8 @@ final class ChildJvm {
   }
 
   private void launch(ProgramEnvironment environment) throws IOException {
-    Path directory = TemporaryDirectory.create();
-    Path socket = directory.resolve("link");
+    Path directory = TemporaryDirectory.createForSocket(SOCKET.length());
+    Path socket = directory.resolve(SOCKET);
     ChildLink link;
     try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(socket));

@@ -16,12 +16,7 @@ import java.util.Objects;
  */
 final class SocketAlias implements AutoCloseable {
 
-  /** The structure holds 108 bytes on Linux and 104 on macOS, of which the JDK reserves two. */
-  static final int MAX_PATH_BYTES = System.getProperty("os.name", "").equals("Linux") ? 106 : 102;
-
-  /** The longest suffix that an alias adds to the directory of temporary files. */
-  private static final int SUFFIX_BYTES =
-      "/cusinart-tmp-4194304-18446744073709551615/d/console.sock".length();
+  static final int MAX_PATH_BYTES = TemporaryDirectory.MAX_SOCKET_PATH_BYTES;
 
   private final Path path;
   private final List<Path> temporary;
@@ -36,16 +31,12 @@ final class SocketAlias implements AutoCloseable {
     if (bytesOf(socket) <= MAX_PATH_BYTES) {
       return new SocketAlias(socket, List.of());
     }
-    Path parent = Path.of(System.getProperty("java.io.tmpdir", "/tmp")).toAbsolutePath();
-    if (bytesOf(parent) + SUFFIX_BYTES > MAX_PATH_BYTES) {
-      parent = Path.of("/tmp");
-    }
     try {
-      return linkIn(TemporaryDirectory.createIn(parent), socket);
+      return linkIn(TemporaryDirectory.createForSocket("d/console.sock".length()), socket);
     } catch (IOException failed) {
       throw new IOException(
-          "a path of more than %d bytes needs a link in %s, which cannot be created: %s"
-              .formatted(MAX_PATH_BYTES, parent, failed),
+          "a path of more than %d bytes needs a link in a temporary directory, which cannot be created: %s"
+              .formatted(MAX_PATH_BYTES, failed),
           failed);
     }
   }

@@ -2,6 +2,7 @@ package io.cusinart.core.datadir;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -18,6 +19,13 @@ import java.util.stream.Stream;
 public final class TemporaryDirectory {
   private static final Pattern NAME = Pattern.compile("cusinart-tmp-([0-9]{1,18})-.*");
 
+  /** The longest name of a directory, between its separators. */
+  private static final int NAME_BYTES = "/cusinart-tmp-4194304-18446744073709551615/".length();
+
+  /** {@code sockaddr_un} holds 108 bytes on Linux and 104 on macOS. The JDK reserves two. */
+  public static final int MAX_SOCKET_PATH_BYTES =
+      System.getProperty("os.name", "").equals("Linux") ? 106 : 102;
+
   private TemporaryDirectory() {}
 
   /** Creates a directory in the system's directory for temporary files. */
@@ -25,7 +33,17 @@ public final class TemporaryDirectory {
     return createIn(ofSystem());
   }
 
-  /** Returns the path of such a directory for a caller that creates it only if it is needed. */
+  /**
+   * Creates a directory in which a Unix domain socket can have a name of this length. It is in
+   * {@code /tmp} if the path of the system's directory is too long.
+   */
+  public static Path createForSocket(int nameBytes) throws IOException {
+    Path parent = ofSystem().toAbsolutePath();
+    int bytes = parent.toString().getBytes(StandardCharsets.UTF_8).length + NAME_BYTES + nameBytes;
+    return createIn(bytes > MAX_SOCKET_PATH_BYTES ? Path.of("/tmp") : parent);
+  }
+
+  /** Returns the path of a directory for a caller that creates it only if it is needed. */
   public static Path newPath() {
     return ofSystem().resolve(prefix() + UUID.randomUUID());
   }

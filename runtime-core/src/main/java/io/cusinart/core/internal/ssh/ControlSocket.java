@@ -9,15 +9,13 @@ import java.util.List;
 /** The socket through which other {@code ssh} processes use a master connection. Immutable. */
 public record ControlSocket(Path path) {
 
-  /** The path of a socket has at most 103 bytes, of which the names below take up to 65. */
-  private static final int MAX_PARENT_LENGTH = 30;
+  /** SSH first binds the socket under a name with a dot and 16 further characters. */
+  private static final int NAME_BYTES = 18;
 
   /** Creates a temporary directory for a socket, which only this user can enter. */
   public static Path createDirectory() {
-    String parent = System.getProperty("java.io.tmpdir", "/tmp");
     try {
-      return TemporaryDirectory.createIn(
-          Path.of(parent.length() > MAX_PARENT_LENGTH ? "/tmp" : parent));
+      return TemporaryDirectory.createForSocket(NAME_BYTES);
     } catch (IOException failed) {
       throw new UncheckedIOException("SSH needs a temporary directory: " + failed, failed);
     }
