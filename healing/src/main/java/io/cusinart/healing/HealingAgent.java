@@ -41,8 +41,8 @@ final class HealingAgent {
   /** Carries out a request and returns the state after it. May block while a setting is stored. */
   synchronized WorkerReport handleRequest(PeerId from, HealingRequest request) {
     switch (request) {
-      case HealingRequest.Report _,
-          HealingRequest.Explain _,
+      case HealingRequest.Report report -> joined.forget(report.forgotten());
+      case HealingRequest.Explain _,
           HealingRequest.HandOver _,
           HealingRequest.CountLongTasks _ -> {}
       case HealingRequest.Announce(EventDetails event) -> node.recordEvent(event);

@@ -1,11 +1,13 @@
 package io.cusinart.healing;
 
 import io.cusinart.core.events.EventDetails;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.RecordCodec;
 import io.cusinart.healing.internal.WorkerCondition;
 import io.cusinart.healing.plan.WorkerReport;
 import java.util.List;
+import java.util.Objects;
 
 /** A request in the protocol {@code healing}. The reply is a {@link WorkerReport} unless stated. */
 sealed interface HealingRequest {
@@ -27,11 +29,18 @@ sealed interface HealingRequest {
               WorkerReport.class, HealingStatus.class, LongTasks.class, DetailedReport.class));
 
   /**
-   * Changes nothing.
+   * Asks for the worker's state.
    *
    * @param detailed asks for a {@link DetailedReport}
+   * @param forgotten the removed workers whose names now stand for nodes that have never joined
    */
-  record Report(boolean detailed) implements HealingRequest {}
+  record Report(boolean detailed, List<PeerId> forgotten) implements HealingRequest {
+
+    /** Copies the list, which is empty if the sender has left it out. */
+    public Report {
+      forgotten = List.copyOf(Objects.requireNonNullElse(forgotten, List.of()));
+    }
+  }
 
   /**
    * A worker's report together with its condition.

@@ -214,6 +214,9 @@ final class Reconciler implements Registration {
       recordFailure(step, seen, HealingEvents.messageOf(failed));
       throw failed;
     }
+    if (step instanceof RemoveNode(String node)) {
+      agents.joined().recordRemoval(node, seen.nanos());
+    }
     events.stepAccepted(step, seen);
     return true;
   }

@@ -2,10 +2,12 @@ package io.cusinart.healing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.api.NodeId;
 import io.cusinart.core.Fuzz;
 import io.cusinart.core.execution.PoolUsage;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.MessageCodec;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
 import io.cusinart.core.services.ProtocolFailure;
@@ -51,6 +53,18 @@ final class HealingRequestTest {
     var earlier = new ProtobufReader(HexFormat.of().parseHex("08091202bfff"));
     assertThat(HealingRequest.PROTOCOL.requests().read(earlier))
         .isEqualTo(new HealingRequest.CountLongTasks(0));
+  }
+
+  @Test
+  void requestForAReportKeepsItsBytes() throws InterruptedException {
+    assertGoldenAndFuzz(
+        HealingRequest.PROTOCOL.requests(),
+        new HealingRequest.Report(true, List.of(new PeerId(new NodeId("a"), 2))),
+        "08011233bf6864657461696c6564f569666f72676f7474656e81bf626964bf6576616c75656161ff"
+            + "6b696e6361726e6174696f6e02ffff");
+    var earlier = new ProtobufReader(HexFormat.of().parseHex("0801120cbf6864657461696c6564f5ff"));
+    assertThat(HealingRequest.PROTOCOL.requests().read(earlier))
+        .isEqualTo(new HealingRequest.Report(true, List.of()));
   }
 
   @Test

@@ -50,6 +50,42 @@ final class OpenOrdersTest {
     }
   }
 
+  /** Returns an idle cluster of five that has removed a node, and has ordered it again at once. */
+  private static SimulatedPlatform withReusedName(Phase phase) {
+    var platform = new SimulatedPlatform(5, ACT + "scaling.min = 4\nscaling.max = 6");
+    platform.withoutCapacity = Optional.of(phase);
+    platform.beforeApply = _ -> platform.requested = 6;
+    platform.requested = 4;
+    platform.advance(20);
+    assertThat(platform.applied).containsExactly("RemoveNode node-5", "AddNode", "AddNode");
+    platform.beforeApply = _ -> {};
+    platform.requested = 0;
+    platform.applied.clear();
+    return platform;
+  }
+
+  @Test
+  void anOrderWithTheNameOfARemovedNodeIsCancelledLikeAnyOther() {
+    for (Phase phase : List.of(Phase.STARTING, Phase.RUNNING)) {
+      var platform = withReusedName(phase);
+      platform.advance(200);
+
+      assertThat(platform.applied).endsWith("RemoveNode node-6", "RemoveNode node-5");
+      assertThat(platform.orders).isEmpty();
+      assertSize(platform, 4);
+    }
+  }
+
+  @Test
+  void aRestartedLeaderLearnsThatAReusedNameIsAnOrder() {
+    var platform = withReusedName(Phase.STARTING);
+    platform.worker(1).restart();
+    platform.advance(300);
+
+    assertThat(platform.applied).containsExactly("RemoveNode node-6", "RemoveNode node-5");
+    assertSize(platform, 4);
+  }
+
   @Test
   void aSlowNodeIsAwaitedForAsLongAsItIsNeeded() {
     var platform = withTwoOrders(3, Phase.STARTING);

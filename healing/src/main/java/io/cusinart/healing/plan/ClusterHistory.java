@@ -65,12 +65,16 @@ public final class ClusterHistory {
 
   /** Returns the nodes of a snapshot that have never joined. */
   public OpenOrders orders(ClusterSnapshot seen) {
-    return joined.findOrders(
-        seen.provisioned().nodes().stream().map(ProvisionedNode::name).toList());
+    return joined.findOrders(namesOf(seen));
+  }
+
+  private static List<String> namesOf(ClusterSnapshot seen) {
+    return seen.provisioned().nodes().stream().map(ProvisionedNode::name).toList();
   }
 
   /** Adds a snapshot, which must be later than the previous one. */
   public void add(ClusterSnapshot seen) {
+    joined.forgetReused(namesOf(seen), seen.members(), seen.nanos());
     joined.add(
         seen.members().keySet(),
         seen.clusterSize() > 0 ? seen.clusterSize() : seen.provisioned().clusterSize());
