@@ -65,6 +65,20 @@ final class ConfigOptionTest extends CommandFixture {
   }
 
   @Test
+  void upChecksTheSettingsOfDriversWithoutStartingNodes() throws IOException {
+    Path data = directory.resolve("data");
+    for (String setting :
+        List.of(
+            "max-running = 101", "max-heap = '1 MiB'", "first-port = 'x'", "retention = '1 s'")) {
+      String file = file("[drivers]\n" + setting + "\n");
+
+      assertThat(run("up", "--nodes", "2", "--dir", "" + data, "--config", file)).isEqualTo(2);
+      assertThat(err).contains("cluster.toml:2: drivers." + setting.split(" ")[0]).hasLineCount(1);
+    }
+    assertThat(data).doesNotExist();
+  }
+
+  @Test
   void upChecksServicesAndTheirSettingsWithoutStartingNodes() throws IOException {
     Path data = directory.resolve("data");
     assertThat(run("up", "--nodes", "2", "--dir", "" + data, "--service", "kv")).isEqualTo(2);

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  *     addition to uploads, which it does if the user has set it
  * @param inherited the worker's values of the settings that must be the same on all members
  */
-record DriverSettings(
+public record DriverSettings(
     int maxRunning,
     long maxHeapBytes,
     int firstPort,
@@ -37,7 +37,8 @@ record DriverSettings(
           "cusinart.kvs.shards",
           "cusinart.log-service.shards");
 
-  DriverSettings {
+  /** Throws {@link IllegalArgumentException} if a value is out of range. */
+  public DriverSettings {
     inherited = Map.copyOf(inherited);
     requireRange("max-running", maxRunning, 0, 100);
     requireRange("max-heap", maxHeapBytes, 64 * MIB, MAX_BYTES);
@@ -50,7 +51,8 @@ record DriverSettings(
     }
   }
 
-  static DriverSettings from(Config config) {
+  /** Reads and validates the settings. */
+  public static DriverSettings from(Config config) {
     return new DriverSettings(
         config.getInt(SECTION + "max-running"),
         config.getBytes(SECTION + "max-heap"),

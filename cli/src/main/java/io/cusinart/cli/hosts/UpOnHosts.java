@@ -1,5 +1,6 @@
 package io.cusinart.cli.hosts;
 
+import io.cusinart.cli.driver.DriverSettings;
 import io.cusinart.cli.isolation.IsolationSettings;
 import io.cusinart.cli.options.ConfigOption;
 import io.cusinart.cli.options.LibOption;
@@ -145,6 +146,7 @@ public record UpOnHosts(
     }
     var _ = services.check(config);
     var _ = config.readWith(IsolationSettings::from);
+    var _ = config.readWith(DriverSettings::from);
     return configured.plusServices(services.enabled(config));
   }
 

@@ -1,5 +1,6 @@
 package io.cusinart.cli.up;
 
+import io.cusinart.cli.driver.DriverSettings;
 import io.cusinart.cli.hosts.HostOptions;
 import io.cusinart.cli.hosts.UpOnHosts;
 import io.cusinart.cli.isolation.IsolationSettings;
@@ -163,6 +164,7 @@ public final class UpCommand implements Callable<Integer> {
     Optional<SharedConfig> shared = config.shared();
     var _ = services.check(config);
     var _ = config.readWith(IsolationSettings::from);
+    var _ = config.readWith(DriverSettings::from);
     int size = shared.map(SharedConfig::size).filter(configured -> configured > 0).orElse(count);
     var jvmArgs =
         new ArrayList<>(
