@@ -193,6 +193,22 @@ class Cases {
     }), 0).join());
   }
 
+  /** Claims 60 % of the spare memory on one worker after the other, without using it. */
+  static void turns(ExecutionEngine engine) {
+    DistributedComputation<Long, Map.Entry<Long, Boolean>> look = isolated((earlier, _) -> Map.entry(pid(), ProcessHandle.of(earlier).isPresent()));
+    String rejection = failureOf(engine.submit(withCost(ComputationCost.UNKNOWN.withMemoryBytes(1L << 46), look), 0L)::join);
+    long spareBytes = Long.parseLong(rejection.replaceAll("(?s).* has (\\d+) MiB to spare.*", "$1")) << 20;
+    var large = withCost(ComputationCost.UNKNOWN.withMemoryBytes(spareBytes * 4 / 10), look);
+    var alive = new ArrayList<Boolean>();
+    long earlier = pid();
+    for (String node : List.of("node-1", "node-2", "node-1")) {
+      var seen = engine.submit(large, earlier, Options.DEFAULT.withTarget(Target.node(new NodeId(node)))).join();
+      earlier = seen.getKey();
+      alive.add(seen.getValue());
+    }
+    IO.println("earlier child is alive: " + alive.subList(1, 3));
+  }
+
   /** Runs a task that ignores interrupts, and cancels it once a file exists. */
   static void hang(ExecutionEngine engine, String fault) {
     var task = engine.submit(isolated(new Convert(Map.of(0, fault))), 0);
@@ -246,6 +262,7 @@ class Cases {
           case "stores" -> stores(client);
           case "choices" -> choices(engine);
           case "limits" -> limits(engine);
+          case "turns" -> turns(engine);
           case "progress" -> progress(engine);
           case "fail" -> failWithSharedValue(engine);
           default -> hang(engine, each);

@@ -13,6 +13,8 @@ import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -161,17 +163,36 @@ final class IsolationIT {
     }
   }
 
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theWorkersOfAHostTakeTurnsIfItHasRoomForOneChild() throws IOException {
+    try (var _ = new UpProcess(directory, 2, "");
+        var programs = new SubmittedPrograms(directory)) {
+      assertThat(programs.run(0, "submit", program(), "turns"))
+          .contains("earlier child is alive: [false, false]");
+    }
+  }
+
   private static ProcessHandle toolOf(JavaProcess program, int count) {
     return childOf(program, "tool", count);
   }
 
+  private static long groupOf(ProcessHandle process) throws IOException {
+    String stat = Files.readString(Path.of("/proc", "" + process.pid(), "stat"));
+    return Long.parseLong(stat.replaceAll("(?s).*\\) \\S+ \\d+ (\\d+) .*", "$1"));
+  }
+
   @Test
+  @EnabledOnOs(OS.LINUX)
   void theProcessesOfAChildEndWithItOrWithItsWorker() throws IOException {
     try (var up = new UpProcess(directory, 1, "");
         var programs = new SubmittedPrograms(directory)) {
       JavaProcess program = programs.start("submit", program(), "start-tool");
       ProcessHandle first = toolOf(program, 1);
-      childOf(program, "pausing", 1).destroyForcibly();
+      ProcessHandle child = childOf(program, "pausing", 1);
+      // Ctrl-C goes to the group of the worker.
+      assertThat(groupOf(child)).isEqualTo(groupOf(first)).isNotEqualTo(groupOf(workerOf(up)));
+      child.destroyForcibly();
       awaitExit(first);
 
       ProcessHandle second = toolOf(program, 2);

@@ -24,6 +24,7 @@ import java.net.URI;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -84,18 +85,22 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
 
   /** Starts a child that connects to this socket, and writes to the log of the worker. */
   Process start(long heapBytes, Path socket) throws IOException {
-    List<String> words =
-        JavaCommand.of(ChildMain.class)
-            .unwatched()
-            .withClassPath(classPath())
-            .plusJvmArgs(JvmTuning.forNode(List.of(), List.of()))
-            .withAotCache()
-            .plusJvmArgs(ownOptions().filter(INHERITED_OPTION.asMatchPredicate()).toList())
-            .plusJvmArgs("-XX:+UseSerialGC", "-Xmx" + (heapBytes >> 20) + "m")
-            .plusJvmArgs(
-                "-XX:ErrorFile=" + reports().toString().replace("%", "%%") + "/hs_err_pid%p.log")
-            .withArgs(socket.toString())
-            .commandLine();
+    var words =
+        new ArrayList<>(
+            JavaCommand.of(ChildMain.class)
+                .unwatched()
+                .withClassPath(classPath())
+                .plusJvmArgs(JvmTuning.forNode(List.of(), List.of()))
+                .withAotCache()
+                .plusJvmArgs(ownOptions().filter(INHERITED_OPTION.asMatchPredicate()).toList())
+                .plusJvmArgs("-XX:+UseSerialGC", "-Xmx" + (heapBytes >> 20) + "m")
+                .plusJvmArgs(
+                    "-XX:ErrorFile="
+                        + reports().toString().replace("%", "%%")
+                        + "/hs_err_pid%p.log")
+                .withArgs(socket.toString())
+                .commandLine());
+    words.add(1, HostMemory.claimOption(heapBytes));
     var command = new ProcessBuilder(words).inheritIO().redirectInput(new File("/dev/null"));
     command.environment().keySet().removeAll(CommandJvm.OPTION_VARIABLES);
     // If this fails, the JVM writes its report to the working directory.

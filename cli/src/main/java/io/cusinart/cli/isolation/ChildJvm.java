@@ -10,7 +10,6 @@ import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.Payload;
-import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.core.shared.SharedValues;
 import java.io.IOException;
@@ -55,17 +54,19 @@ final class ChildJvm {
    */
   record Kind(long program, ChildJvms.@Nullable Build build, boolean declared) {}
 
-  final Kind kind;
+  private final Kind kind;
   final long heapBytes;
 
   private final ChildCommandLine commands;
-  private final KernelServices node;
+  private final HostMemory memory;
   private final Runnable onChange;
   private final Map<AttemptKey, ChildRun> runs = new ConcurrentHashMap<>();
   private final CompletableFuture<Process> process = new CompletableFuture<>();
   private final CompletableFuture<ChildLink> ready = new CompletableFuture<>();
   private volatile BiConsumer<Boolean, String> output = (_, _) -> {};
   private volatile Origin origin = Origin.NONE;
+  private volatile long idleSinceNanos = System.nanoTime();
+  private volatile boolean surplus;
   private volatile boolean retired;
   private volatile boolean ended;
 
@@ -75,31 +76,39 @@ final class ChildJvm {
    * @param onChange is called without a lock when the child may have become available, or has ended
    */
   ChildJvm(
-      Kind kind,
-      long heapBytes,
-      ChildCommandLine commands,
-      KernelServices node,
-      Runnable onChange) {
+      Kind kind, long heapBytes, ChildCommandLine commands, HostMemory memory, Runnable onChange) {
     this.kind = kind;
     this.heapBytes = heapBytes;
     this.commands = commands;
-    this.node = node;
+    this.memory = memory;
     this.onChange = onChange;
   }
 
-  /** Starts the process on a thread that has nothing of the calling task. Does not block. */
-  void start(ProgramEnvironment environment) {
+  /**
+   * Starts the process on a thread that has nothing of the calling task. Does not block.
+   *
+   * @param room the measurement by which the child fits
+   */
+  void start(ProgramEnvironment environment, ChildMemory room) {
     Thread thread =
         Thread.ofVirtual()
             .name("cusinart-child")
             .inheritInheritableThreadLocals(false)
             .unstarted(() -> {
               try {
-                launch(environment);
-                watch(process.resultNow());
+                ChildLink link = launch(environment);
+                // Another worker may have started a child for the same room. The older one stays.
+                if (memory.measure().claimedUpTo(pid()) > room.roomBytes()) {
+                  retired = true;
+                }
+                idleSinceNanos = System.nanoTime();
+                ready.complete(link);
+                onChange.run();
+                watch(process.resultNow(), room.isLimited());
               } catch (IOException | InterruptedException | RuntimeFailure failed) {
                 failStart(failed);
               } finally {
+                memory.forget();
                 ended = true;
                 onChange.run();
               }
@@ -119,7 +128,7 @@ final class ChildJvm {
     }
   }
 
-  private void launch(ProgramEnvironment environment) throws IOException {
+  private ChildLink launch(ProgramEnvironment environment) throws IOException {
     Path directory = TemporaryDirectory.createForSocket(SOCKET.length());
     Path socket = directory.resolve(SOCKET);
     ChildLink link;
@@ -142,8 +151,7 @@ final class ChildJvm {
       link.close();
       throw new IOException("it has exited with a heap of %s MiB".formatted(heapBytes >> 20));
     }
-    ready.complete(link);
-    onChange.run();
+    return link;
   }
 
   private static void closeQuietly(ServerSocketChannel server) {
@@ -154,16 +162,21 @@ final class ChildJvm {
     }
   }
 
-  /** Retires the child when its program has ended, and fails its tasks when it has exited. */
-  private void watch(Process running) throws InterruptedException {
+  /**
+   * Retires the child when its program has ended or its container has become too full, and fails
+   * its tasks when it has exited.
+   */
+  private void watch(Process running, boolean inContainer) throws InterruptedException {
     ChildLink link = ready.resultNow();
     Thread reader =
         Thread.ofPlatform().daemon().name("cusinart-child-" + pid()).start(() -> read(link));
     ChildJvms.Build build = kind.build();
     while (!running.waitFor(WATCH_INTERVAL)) {
+      surplus = inContainer && exceedsContainer();
       if (retired
+          || isSurplusAndIdle()
           || (build == null
-              ? node.membership().now().member(kind.program()).isEmpty()
+              ? commands.node().membership().now().member(kind.program()).isEmpty()
               : build.unloaded().getAsBoolean())) {
         retire();
       }
@@ -174,6 +187,16 @@ final class ChildJvm {
     link.close();
     reader.join();
     failRuns(ChildExit.of(running.exitValue(), heapBytes, commands.findCrashReport(pid())));
+  }
+
+  private boolean exceedsContainer() {
+    ChildMemory now = memory.recent();
+    return now.claimedUpTo(pid()) > now.limitBytes();
+  }
+
+  /** A surplus child still takes the nested tasks of its own, which may have no other place. */
+  private boolean isSurplusAndIdle() {
+    return surplus && runs.isEmpty();
   }
 
   private void read(ChildLink link) {
@@ -190,7 +213,7 @@ final class ChildJvm {
   }
 
   private void handle(Object message, ChildLink link) {
-    SharedValues shared = node.service(SharedValues.class);
+    SharedValues shared = commands.node().service(SharedValues.class);
     switch (message) {
       case ChildMessage.Line(boolean error, String text) -> output.accept(error, text);
       case ChildMessage.GetShared(long call, String owner, long id) ->
@@ -222,6 +245,7 @@ final class ChildJvm {
     Optional<Reply> outOfMemory = ChildExit.explainOutOfMemory(reply, heapBytes);
     // The error may have left any class of the child in a broken state.
     retired |= outOfMemory.isPresent();
+    idleSinceNanos = System.nanoTime();
     Optional.ofNullable(runs.remove(reply.key()))
         .ifPresent(run -> run.end(outOfMemory.orElse(reply)));
     onChange.run();
@@ -250,6 +274,12 @@ final class ChildJvm {
     }
   }
 
+  /** Tests if the child may run a task of a kind, whose heap counts only if it is declared. */
+  boolean suits(Kind wanted, long wantedHeap) {
+    return kind.equals(wanted)
+        && (!kind.declared() || (wantedHeap <= heapBytes && heapBytes <= 2 * wantedHeap));
+  }
+
   /**
    * Takes a task if the child is ready and has none.
    *
@@ -257,6 +287,7 @@ final class ChildJvm {
    */
   synchronized boolean tryTake(ChildRun run, boolean besideParents) {
     if (retired
+        || isSurplusAndIdle()
         || ended
         || !ready.isDone()
         || ready.isCompletedExceptionally()
@@ -346,6 +377,10 @@ final class ChildJvm {
   /** Tests if the child is about to become available or to free its memory. */
   boolean isChanging() {
     return isStarting() || (retired && runs.isEmpty());
+  }
+
+  boolean isIdleFor(Duration time) {
+    return !isChanging() && runs.isEmpty() && System.nanoTime() - idleSinceNanos >= time.toNanos();
   }
 
   boolean isStarting() {

@@ -12,6 +12,7 @@ import io.cusinart.core.services.RecordCodec;
 import io.cusinart.core.settings.NodeSettings;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Gives a worker of the {@code cusinart} command its {@link ChildJvms}. Thread-safe. */
@@ -40,11 +41,21 @@ public final class ChildJvmPlugin implements NodePlugin {
   @Override
   public void start(KernelServices node) {
     var commands = new ChildCommandLine(worker, node, loader);
+    var client = new CompletableFuture<PeerClient<ChildReport, ChildReport>>();
+    var roomRequest = new ChildReport(worker.name().value(), List.of());
+    var neighbours =
+        new Neighbours(
+            node.membership(),
+            commands::host,
+            peer -> {
+              var _ = client.thenCompose(peers -> peers.call(peer, roomRequest));
+            });
     var pool =
         new ChildPool(
             node,
             worker.kernel().execution(),
             commands,
+            neighbours,
             settings.maxChildren(),
             settings.heapBytes());
     var _ = node.provide(ChildJvms.class, pool);
@@ -53,7 +64,13 @@ public final class ChildJvmPlugin implements NodePlugin {
         node.peers()
             .register(
                 new PeerProtocol<>(ChildReport.SERVICE, CODEC, CODEC, PeerProtocol.Limits.DEFAULT),
-                PeerHandler.blocking((_, _) -> own.get()));
+                PeerHandler.blocking((_, request) -> {
+                  if (!request.node().isEmpty()) {
+                    pool.makeRoom();
+                  }
+                  return own.get();
+                }));
+    client.complete(peers);
     var _ =
         node.admin()
             .register(

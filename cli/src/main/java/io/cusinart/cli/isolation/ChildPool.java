@@ -1,5 +1,6 @@
 package io.cusinart.cli.isolation;
 
+import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.internal.blocks.BlockService;
@@ -10,49 +11,60 @@ import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.settings.ExecutionSettings;
-import io.cusinart.core.settings.HostPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The child JVMs of a worker. A task takes an idle child of its kind, or else waits for the next
  * one that becomes idle or has started. Children start one at a time. If there is no room for
- * another, an idle one of another kind ends. Thread-safe.
+ * another, an idle one of another kind ends, or one of another worker of the host. Thread-safe.
  *
  * <p>Tasks that wait for nested tasks could occupy all children. As a last resort, a nested task
  * therefore runs in a child of such tasks.
  */
 final class ChildPool implements ChildJvms {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-  private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(1);
   private static final int CHILDREN_PER_THREAD = 4;
+
+  /** A child that is idle for less time is probably between two inputs of a job. */
+  private static final Duration IDLE_AFTER = Duration.ofSeconds(1);
+
+  /** How long a task waits while the children of other workers have all the room. */
+  private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(30);
+
+  /** The same for a nested task, whose own parent may be in such a child. */
+  private static final Duration NESTED_ROOM_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final String NO_ROOM =
+      "node %s: the child JVMs of other workers claim all the spare memory of its machine or container";
 
   private final KernelServices node;
   private final ExecutionSettings execution;
   private final ChildCommandLine commands;
+  private final HostMemory memory = new HostMemory();
+  private final Neighbours neighbours;
   private final int maxChildren;
   private final long configuredHeapBytes;
 
   // Guarded by this object.
   private final List<ChildJvm> children = new ArrayList<>();
-  private @Nullable ChildMemory memory;
-  private long measuredNanos;
 
   /** Creates a pool without children. The limit and the heap are 0 for their defaults. */
   ChildPool(
       KernelServices node,
       ExecutionSettings execution,
       ChildCommandLine commands,
+      Neighbours neighbours,
       int maxChildren,
       long heapBytes) {
     this.node = node;
     this.execution = execution;
     this.commands = commands;
+    this.neighbours = neighbours;
     this.maxChildren =
         maxChildren > 0 ? maxChildren : CHILDREN_PER_THREAD * execution.effectiveCpuThreads();
     this.configuredHeapBytes = heapBytes;
@@ -63,20 +75,29 @@ final class ChildPool implements ChildJvms {
     var run = new ChildRun(task, context, attempt, node.service(BlockService.class));
     try {
       // Well within the grace, so that the thread is not given up as stuck.
-      return acquire(run, context).run(run, execution.cancelGrace().dividedBy(2));
+      Duration patience = execution.cancelGrace().dividedBy(2);
+      return acquire(run, context)
+          .map(child -> child.run(run, patience))
+          .orElseGet(() ->
+              new Reply.Refused(
+                  task.key(),
+                  Outcome.Reason.QUEUE_FULL,
+                  NO_ROOM.formatted(context.node()),
+                  IDLE_AFTER));
     } catch (InterruptedException _) {
       return new Reply.GivenUp(task.key(), false);
     }
   }
 
-  private ChildJvm acquire(ChildRun run, TaskContext context) throws InterruptedException {
+  /** Returns empty if other workers have kept the room for too long. */
+  private Optional<ChildJvm> acquire(ChildRun run, TaskContext context)
+      throws InterruptedException {
     long declared = IsolationHeaders.memoryBytesOf(run.task.originOrNone().headers());
     var kind = new ChildJvm.Kind(run.program(), run.attempt.build(), declared > 0);
     long heap = declared > 0 ? ChildMemory.heapFor(declared) : configuredHeapBytes;
-    Predicate<ChildJvm> suits =
-        child ->
-            child.kind.equals(kind)
-                && (declared == 0 || (heap <= child.heapBytes && child.heapBytes <= 2 * heap));
+    Predicate<ChildJvm> suits = child -> child.suits(kind, heap);
+    long roomDeadline =
+        System.nanoTime() + (run.task.depth() > 0 ? NESTED_ROOM_TIMEOUT : ROOM_TIMEOUT).toNanos();
     Optional<ChildJvm> started = Optional.empty();
     ProgramEnvironment environment = ProgramEnvironment.of(context);
     boolean released = false;
@@ -91,14 +112,10 @@ final class ChildPool implements ChildJvms {
             started = startIfRoom(kind, heap, environment, children.stream().anyMatch(suits));
             taken = started.isPresent() || endIdleChild() ? taken : take(run, suits, true);
           }
-          if (taken.isPresent()) {
-            return taken.get();
+          if (taken.isPresent() || (children.isEmpty() && System.nanoTime() - roomDeadline >= 0)) {
+            return taken;
           }
-          blocksNestedTasks =
-              children.stream().noneMatch(ChildJvm::isChanging)
-                  && children.stream()
-                      .flatMap(each -> each.runs().stream())
-                      .anyMatch(ChildRun::isWaiting);
+          blocksNestedTasks = mayBlockNestedTasks();
           if (released || !blocksNestedTasks) {
             wait(POLL_INTERVAL.toMillis());
           }
@@ -116,6 +133,11 @@ final class ChildPool implements ChildJvms {
     }
   }
 
+  private boolean mayBlockNestedTasks() {
+    return children.stream().noneMatch(ChildJvm::isChanging)
+        && children.stream().flatMap(each -> each.runs().stream()).anyMatch(ChildRun::isWaiting);
+  }
+
   private Optional<ChildJvm> take(ChildRun run, Predicate<ChildJvm> suits, boolean besideParents) {
     return children.stream()
         .filter(each -> suits.test(each) && each.tryTake(run, besideParents))
@@ -123,7 +145,7 @@ final class ChildPool implements ChildJvms {
   }
 
   /**
-   * Starts a child, unless the present ones leave no room.
+   * Starts a child, unless the present ones of all workers leave no room.
    *
    * @param wantedHeap 0 for the default
    * @param mayWait whether one of them suits the task
@@ -134,7 +156,7 @@ final class ChildPool implements ChildJvms {
     if (children.size() >= maxChildren) {
       return Optional.empty();
     }
-    ChildMemory now = measure();
+    ChildMemory now = memory.recent();
     long heap =
         wantedHeap > 0 ? wantedHeap : now.defaultHeap(countPlannedChildren(), node.maxHeapBytes());
     if (ChildMemory.sizeOf(heap) > now.roomBytes()
@@ -144,33 +166,25 @@ final class ChildPool implements ChildJvms {
           "a child JVM with a heap of %s MiB needs %s MiB, but the machine or container has %s MiB to spare; declare less memory, or lower the heap of the worker"
               .formatted(heap >> 20, ChildMemory.sizeOf(heap) >> 20, now.roomBytes() >> 20));
     }
-    long taken = children.stream().mapToLong(each -> ChildMemory.sizeOf(each.heapBytes)).sum();
-    if (taken + ChildMemory.sizeOf(heap) > now.roomBytes()) {
+    long own = children.stream().mapToLong(each -> ChildMemory.sizeOf(each.heapBytes)).sum();
+    long others =
+        now.claimedBesides(children.stream().map(ChildJvm::pid).collect(Collectors.toSet()));
+    if (own + others + ChildMemory.sizeOf(heap) > now.roomBytes()) {
+      if (others > 0 && !mayWait) {
+        neighbours.askForRoom();
+      }
       return Optional.empty();
     }
-    var child = new ChildJvm(kind, heap, commands, node, this::onChange);
+    var child = new ChildJvm(kind, heap, commands, memory, this::onChange);
     children.add(child);
-    child.start(environment);
+    child.start(environment, now);
     return Optional.of(child);
-  }
-
-  private ChildMemory measure() {
-    if (memory == null || System.nanoTime() - measuredNanos >= MEASURE_INTERVAL.toNanos()) {
-      memory =
-          ChildMemory.measure(children.stream().map(ChildJvm::pid).collect(Collectors.toSet()));
-      measuredNanos = System.nanoTime();
-    }
-    return memory;
   }
 
   /** Leaves half of the room for further programs, and counts the other workers of this host. */
   private int countPlannedChildren() {
-    String host = commands.host();
-    long workers =
-        node.membership().now().nodes().stream()
-            .filter(each -> each.worker() && HostPort.of(each.address()).host().equals(host))
-            .count();
-    return (int) Math.max(1, workers) * Math.min(maxChildren, 2 * execution.effectiveCpuThreads());
+    return (1 + neighbours.list().size())
+        * Math.min(maxChildren, 2 * execution.effectiveCpuThreads());
   }
 
   /** Ends the oldest idle child, unless one is ending already. Returns false if there is none. */
@@ -181,6 +195,14 @@ final class ChildPool implements ChildJvms {
     Optional<ChildJvm> idle = children.stream().filter(each -> each.runs().isEmpty()).findFirst();
     idle.ifPresent(ChildJvm::retire);
     return idle.isPresent();
+  }
+
+  /** Ends a child that is not needed at the moment, because another worker lacks room. */
+  synchronized void makeRoom() {
+    children.stream()
+        .filter(each -> each.isIdleFor(IDLE_AFTER))
+        .findFirst()
+        .ifPresent(ChildJvm::retire);
   }
 
   private synchronized void onChange() {

@@ -14,4 +14,13 @@ public final class ChildProcesses {
       return List.of();
     }
   }
+
+  /** Returns all visible processes; empty if the JDK cannot open {@code /proc}. */
+  public static List<ProcessHandle> listAll() {
+    try {
+      return ProcessHandle.allProcesses().toList();
+    } catch (RuntimeException _) { // The JDK throws this very class.
+      return List.of();
+    }
+  }
 }
