@@ -73,7 +73,9 @@ final class ConfigOptionTest extends CommandFixture {
       String file = file("[drivers]\n" + setting + "\n");
 
       assertThat(run("up", "--nodes", "2", "--dir", "" + data, "--config", file)).isEqualTo(2);
-      assertThat(err).contains("cluster.toml:2: drivers." + setting.split(" ")[0]).hasLineCount(1);
+      assertThat(err)
+          .contains("cluster.toml:2: drivers." + setting.split(" ", 2)[0])
+          .hasLineCount(1);
     }
     assertThat(data).doesNotExist();
   }

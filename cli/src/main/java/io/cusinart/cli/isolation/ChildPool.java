@@ -39,9 +39,6 @@ final class ChildPool implements ChildJvms {
   /** The same for a nested task, whose own parent may be in such a child. */
   private static final Duration NESTED_ROOM_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final String NO_ROOM =
-      "node %s: the child JVMs of other workers claim all the spare memory of its machine or container";
-
   private final KernelServices node;
   private final ExecutionSettings execution;
   private final ChildCommandLine commands;
@@ -82,7 +79,8 @@ final class ChildPool implements ChildJvms {
               new Reply.Refused(
                   task.key(),
                   Outcome.Reason.QUEUE_FULL,
-                  NO_ROOM.formatted(context.node()),
+                  "node %s: the child JVMs of other workers claim all the spare memory of its machine or container"
+                      .formatted(context.node()),
                   IDLE_AFTER));
     } catch (InterruptedException _) {
       return new Reply.GivenUp(task.key(), false);
