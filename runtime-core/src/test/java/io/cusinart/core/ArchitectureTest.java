@@ -180,6 +180,10 @@ final class ArchitectureTest {
         .should(
             PureCode.bePureExcept(
                 API + ".ExecutionEngine -> java.util.concurrent.ExecutorService",
+                // It only declares the methods by which a program's object is saved.
+                API + ".actors.Checkpointed -> java.io.DataInput",
+                API + ".actors.Checkpointed -> java.io.DataOutput",
+                API + ".actors.Checkpointed -> java.io.IOException",
                 API + ".Stages -> java.util.concurrent.CompletableFuture",
                 API + ".Stages -> java.lang.Thread"))
         .check(Code.MAIN);
