@@ -146,6 +146,18 @@ final class NamedActorsTest extends ClientOfTwoNodes {
   }
 
   @Test
+  void readReportsLostStateInsteadOfAnsweringFromAnEmptyObject() {
+    NamedActor<AtomicInteger> counter = counter(engine, "read");
+    assertThat(increment(counter)).isOne();
+
+    counter(ofA, "read").stop();
+
+    assertThatThrownBy(() -> Stages.join(counter.read(AtomicInteger::get)))
+        .isInstanceOf(RuntimeFailure.Indeterminate.class)
+        .hasMessageContaining("has lost its state");
+  }
+
+  @Test
   void stoppedObjectHandsItsWholeStateToItsSuccessor() {
     NamedActor<Documents> index = documents(engine, "handed/over");
     index.run(each -> each.numbers.add(1));

@@ -205,11 +205,13 @@ public final class NamedHandle<T> implements NamedActor<T> {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // The caller's compiler has checked the type of the result.
   public <R extends @Nullable Object> CompletableFuture<R> read(
       Call<? super T, R> call, Duration timeout) {
-    var wrapped = (Call<Object, R>) link().wrap(Kind.READ, requireNonNull(call, "call"));
-    return actor().read(wrapped, timeout);
+    var wrapped = link().wrap(Kind.READ, requireNonNull(call, "call"));
+    CompletableFuture<@Nullable Object> reply = actor().read(wrapped, timeout);
+    CompletableFuture<R> result = reply.thenApply(value -> resultOf(value, lineageOfCalls));
+    var _ = result.whenComplete((_, _) -> reply.cancel(true));
+    return result;
   }
 
   @Override

@@ -16,8 +16,7 @@ public record NamedCall(NamedHandle.Kind kind, byte[] call)
   @Override
   public @Nullable Object apply(Object actor) throws Exception {
     Object result = ((NamedObject) actor).call(kind, call);
-    if (result instanceof NamedHandle.Refusal refusal
-        && (kind == NamedHandle.Kind.TELL || kind == NamedHandle.Kind.READ)) {
+    if (result instanceof NamedHandle.Refusal refusal && kind == NamedHandle.Kind.TELL) {
       throw new RuntimeFailure.Invalid(refusal.reason());
     }
     return result;
