@@ -285,7 +285,8 @@ final class AttemptPlacer {
   boolean hasLostItsWorkers(PendingTask entry) {
     boolean mapHadWorker =
         entry.group != null && entry.group.isUnderWay() && entry.task.cost().memoryBytes() == 0;
-    return (entry.wasHeld || entry.recalled || mapHadWorker)
+    // An immediate task is meant for one worker, and is held only while its route is opened.
+    return ((entry.wasHeld && !entry.immediate) || entry.recalled || mapHadWorker)
         && incompatible.nodesWithoutClassesOf(entry.task).isEmpty();
   }
 
