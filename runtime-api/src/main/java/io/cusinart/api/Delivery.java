@@ -28,7 +28,8 @@ public sealed interface Delivery {
    *
    * @param attempts maximum number of starts, 1 to 100, including hedges and retries after
    *     failures; if it is above 1, a start is not counted if its worker is drained or restarted
-   *     before the task has ended, or lacks a {@linkplain TaskContext#service service} of the task
+   *     before the task has ended (once for each worker), or lacks a {@linkplain
+   *     TaskContext#service service} of the task
    */
   record AtLeastOnce(int attempts) implements Delivery {
 

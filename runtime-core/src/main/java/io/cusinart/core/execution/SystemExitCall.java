@@ -2,6 +2,10 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.TaskId;
 import io.cusinart.api.internal.IsolatedComputation;
+import io.cusinart.core.internal.exit.ExitSignal;
+import io.cusinart.core.internal.placement.FailureKind;
+import io.cusinart.core.protocol.Reply;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 
@@ -24,6 +28,17 @@ public record SystemExitCall(TaskId task, String where) {
   /** Returns the error message for the submitter. */
   static String message() {
     return MESSAGE;
+  }
+
+  /**
+   * Tells the submitters of the running attempts if any thread has called {@code System.exit}. The
+   * node then drains, but one of these attempts may be the cause, so each of them counts.
+   */
+  static void reportTo(Collection<TaskAttempt> attempts) {
+    if (ExitSignal.isExitCalled()) {
+      attempts.forEach(
+          each -> each.tell(new Reply.Reported(each.task().key(), 0, FailureKind.EXIT_NOTE)));
+    }
   }
 
   /** Searches the stack trace of a thread that runs a task for a call of {@code System.exit}. */

@@ -359,6 +359,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
             calls.add(call);
           });
     }
+    SystemExitCall.reportTo(attempts.values());
     return calls;
   }
 

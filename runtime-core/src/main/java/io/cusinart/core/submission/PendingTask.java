@@ -10,6 +10,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.internal.handles.InputGate;
+import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
@@ -372,7 +373,11 @@ public final class PendingTask {
       // A report without progress only says that the body has started.
       return;
     }
-    progress().publish(new Progress(fraction, note, node, key.number()));
+    if (note.equals(FailureKind.EXIT_NOTE)) {
+      machine.nodeExits(key.incarnation());
+    } else {
+      progress().publish(new Progress(fraction, note, node, key.number()));
+    }
   }
 
   /**

@@ -40,6 +40,9 @@ final class Attempts {
   /** The incarnations that began to leave in an orderly way before an attempt had a result. */
   private Set<Long> drained = Set.of();
 
+  /** The incarnations among them that leave because code has called {@code System.exit}. */
+  private Set<Long> exited = Set.of();
+
   private int sent;
   private int failures;
   private boolean startedSomewhere;
@@ -187,6 +190,11 @@ final class Attempts {
     }
   }
 
+  void recordExit(long incarnation) {
+    exited = new HashSet<>(exited);
+    exited.add(incarnation);
+  }
+
   /** Marks the outstanding attempts on a node as lost; returns whether there were any. */
   boolean loseAll(long incarnation) {
     List<Attempt> lost =
@@ -243,6 +251,7 @@ final class Attempts {
     batch.all.forEach(a -> all.add(a.outstanding() ? a.ended(End.LOST, 0, 0) : a));
     sent = batch.sent;
     drained = batch.drained;
+    exited = batch.exited;
     uncounted = batch.uncounted;
     unsuitable = batch.unsuitable;
     startedSomewhere = true;
@@ -261,9 +270,19 @@ final class Attempts {
     return Math.max(poisonGuard.deaths().size(), countUsed() - open().size());
   }
 
-  /** Returns how many attempts count to a limit above one. */
+  /**
+   * Returns how many attempts count to a limit above one. One stop of each worker is free, which
+   * covers a rolling restart, and still ends a task that provokes the stops.
+   */
   private int countUsed() {
-    long stopped = drained.isEmpty() ? 0 : all.stream().filter(this::wasStopped).count();
+    long stopped =
+        drained.isEmpty()
+            ? 0
+            : all.stream()
+                .filter(a -> wasStopped(a) && !exited.contains(a.incarnation()))
+                .map(Attempt::node)
+                .distinct()
+                .count();
     return startedOrLost() - uncounted - (int) stopped;
   }
 
@@ -402,6 +421,10 @@ final class Attempts {
   }
 
   private String describePlaceOfLoss(Attempt lost) {
+    if (exited.contains(lost.incarnation())) {
+      return "with node %s, on which the task or other code has called System.exit"
+          .formatted(lost.node());
+    }
     if (wasStopped(lost)) {
       return "with node %s, which was restarted or stopped before the task had ended"
           .formatted(lost.node());

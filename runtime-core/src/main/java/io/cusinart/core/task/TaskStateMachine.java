@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *       whose node is not known to be gone for good.
  *   <li>No more attempts are started than the delivery allows, whether after a loss, after a
  *       failure or as a hedge. A rejected attempt was not started. If the delivery allows more than
- *       one start, an attempt does not count if an orderly stop has ended it, or if its node lacks
- *       a service; that node gets no other.
+ *       one start, an attempt does not count if it is the first that an orderly stop of that worker
+ *       has ended, or if its node lacks a service; that node gets no other.
  *   <li>With at-most-once delivery a task is never started twice; with at-least-once delivery it is
  *       moved to another node as soon as its node is suspected.
  *   <li>A failed task is retried only if its body threw, and the failure is transient or the
@@ -341,6 +341,11 @@ public class TaskStateMachine {
     attempts.recordBodyStarted(number, incarnation);
   }
 
+  /** Handles a node that leaves because code has called {@code System.exit}. */
+  public final void nodeExits(long incarnation) {
+    attempts.recordExit(incarnation);
+  }
+
   /** Handles the suspicion of a node, which may come back. */
   public final TaskAction nodeSuspected(long incarnation) {
     boolean moved =
@@ -373,9 +378,7 @@ public class TaskStateMachine {
     return new TaskAction.Wait();
   }
 
-  /**
-   * Handles a node that starts to leave in an orderly way. Its end is not attributed to the task.
-   */
+  /** Handles a node that starts to leave in an orderly way, for which the task is not blamed. */
   public final TaskAction nodeDraining(long incarnation) {
     if (!hasEnded()) {
       attempts.recordDraining(incarnation);
@@ -383,10 +386,7 @@ public class TaskStateMachine {
     return new TaskAction.Wait();
   }
 
-  /**
-   * Handles a node that is gone for good. Its attempts are lost, and later replies to them are
-   * ignored.
-   */
+  /** Handles a node that is gone for good. Its attempts are lost, and their replies ignored. */
   public final TaskAction nodeGone(long incarnation) {
     return !hasEnded() && attempts.loseAll(incarnation) ? continueTask() : new TaskAction.Wait();
   }

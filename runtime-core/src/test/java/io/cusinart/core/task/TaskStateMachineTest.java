@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class TaskStateMachineTest {
 
@@ -40,7 +42,7 @@ final class TaskStateMachineTest {
   }
 
   @Test
-  void orderlyStopsUseUpNoAttempt() {
+  void oneOrderlyStopOfEachWorkerUsesUpNoAttempt() {
     machine.attemptPlaced(NODE_A, A);
     endAttempt(machine, 1, A, new AttemptResult.GivenUp(true));
     machine.nodeDraining(A);
@@ -49,7 +51,7 @@ final class TaskStateMachineTest {
     assertThat(endAttempt(machine, 2, B, new AttemptResult.GivenUp(true)))
         .isEqualTo(new TaskAction.Dispatch(3, Set.of(A, B)));
 
-    machine.attemptPlaced(NODE_A, 3);
+    machine.attemptPlaced(new NodeId("c"), 3);
     machine.nodeDraining(3);
     assertThat(machine.nodeGone(3)).isInstanceOf(TaskAction.Dispatch.class);
 
@@ -57,6 +59,23 @@ final class TaskStateMachineTest {
     assertThat(machine.attemptMissing(4, 4)).isInstanceOf(TaskAction.Dispatch.class);
     machine.attemptPlaced(NODE_A, 5);
     assertThat(machine.nodeGone(5)).isEqualTo(unknown("attempt 5 was lost with node a"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 5, restarted or stopped", "true, 3, has called System.exit"})
+  void taskThatStopsItsWorkersIsGivenUp(boolean byExit, int starts, String reason) {
+    TaskAction next = machine.placeFirstAttempt();
+    for (int number = 1; number <= starts; number++) {
+      assertThat(next).isInstanceOf(TaskAction.Dispatch.class);
+      machine.attemptPlaced(number % 2 == 0 ? NODE_A : NODE_B, number);
+      if (byExit) {
+        machine.nodeExits(number);
+      }
+      machine.nodeDraining(number);
+      next = endAttempt(machine, number, number, new AttemptResult.GivenUp(true));
+    }
+
+    assertThat(next).isInstanceOf(TaskAction.End.class).asString().contains(reason);
   }
 
   @Test

@@ -20,4 +20,16 @@ public final class ExitSignal {
         .flatMap(Arrays::stream)
         .anyMatch(frame -> frame.getClassName().startsWith("java.lang.Terminator"));
   }
+
+  /**
+   * Returns whether the JVM is stopping without a signal. If it is stopping, pauses all threads.
+   */
+  public static boolean isExitCalled() {
+    try {
+      var _ = Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+      return false;
+    } catch (IllegalStateException _) {
+      return !wasReceived();
+    }
+  }
 }

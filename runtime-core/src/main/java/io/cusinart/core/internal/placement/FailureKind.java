@@ -16,6 +16,9 @@ public enum FailureKind {
   /** The node has refused the attempt for another reason. */
   REFUSED;
 
+  /** The note of the progress report by which a node says that code has called for its exit. */
+  public static final String EXIT_NOTE = "System.exit was called on its node";
+
   /** The delay that marks a fault of the node. */
   private static final long NODE_FAULT_NANOS = 2;
 
