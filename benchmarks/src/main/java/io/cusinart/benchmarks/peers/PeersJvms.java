@@ -6,7 +6,6 @@ import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.harness.PeerMain;
 import io.cusinart.benchmarks.harness.TaskKind;
 import io.cusinart.benchmarks.measure.BenchJvms;
-import io.cusinart.core.internal.monitoring.SupervisorRole;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
@@ -105,9 +104,6 @@ final class PeersJvms implements AutoCloseable {
   }
 
   private JavaProcess startLastWorker(JavaCommand command) {
-    if (plan.scenarios().contains(JobScenario.GONE)) {
-      return jvms.start(command.plusJvmArgs("-D" + SupervisorRole.PROPERTY));
-    }
     return plan.scenarios().contains(JobScenario.RESTART)
         ? startSupervised(command)
         : jvms.start(command);
@@ -115,7 +111,7 @@ final class PeersJvms implements AutoCloseable {
 
   /** Restarts a worker once, so that a later scenario kills one without a supervisor. */
   private JavaProcess startSupervised(JavaCommand command) {
-    JavaProcess first = jvms.start(command.plusJvmArgs("-D" + SupervisorRole.PROPERTY));
+    JavaProcess first = jvms.start(command);
     var _ =
         first
             .onExit()

@@ -7,7 +7,6 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.placement.WorkerDeath;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.TaskScheduler;
@@ -63,8 +62,9 @@ final class ClusterModel {
   Supplier<CostModel> costModels = () -> CostModel.create(DEFAULTS.scheduling());
   Supplier<RetryBudget> moveBudgets = () -> new RetryBudget(0);
   Function<Options, TaskStateMachine> stateMachines = TaskStateMachine::new;
-  WorkerDeath.Cause crashEvidence = WorkerDeath.Cause.CRASHED;
-  boolean recordsExitStatus = true;
+
+  /** True if the programs ship their code to workers that have child JVMs. */
+  boolean hasChildren;
 
   private final Map<Integer, ModelWorker> members = new TreeMap<>();
   private final Map<Integer, SubmitterNode> clients = new HashMap<>();
@@ -157,27 +157,20 @@ final class ClusterModel {
         clock.after(REMOVAL_NANOS, worker::kill);
         replace(worker, REMOVAL_NANOS, nanos);
       }
-      case KILLED -> endSupervised(worker, WorkerDeath.Cause.KILLED, nanos);
+      case KILLED -> endSupervised(worker, nanos);
       case SLOW, BROKEN, HANGING, LOSSY, CRASHING -> {} // Bodies and links look these up.
     }
   }
 
   void crash(ModelWorker worker) {
-    endSupervised(worker, crashEvidence, clock.random().nextLong(SECOND / 10, 5 * SECOND));
+    endSupervised(worker, clock.random().nextLong(SECOND / 10, 5 * SECOND));
   }
 
   /** Ends a supervised worker. Submitters learn of it after its last replies. */
-  private void endSupervised(ModelWorker worker, WorkerDeath.Cause cause, long restartNanos) {
+  private void endSupervised(ModelWorker worker, long restartNanos) {
     worker.kill();
     long noticeNanos = 2 * worker.plan.delayNanos();
     crashes.add(new Crash(worker.index, clock.nanoTime(), clock.nanoTime() + restartNanos));
-    for (SubmitterNode submitter : submitters) {
-      var death = new WorkerDeath(worker.id, worker.incarnation, recordsExitStatus);
-      clock.after(noticeNanos, () -> submitter.tasks.workerDied(death));
-      if (recordsExitStatus) {
-        clock.after(2 * noticeNanos, () -> death.recordCause(cause));
-      }
-    }
     replace(worker, noticeNanos, restartNanos);
   }
 

@@ -5,6 +5,7 @@ import io.cusinart.api.Receipt;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.placement.AdaptiveBatchSize;
 import io.cusinart.core.internal.placement.JobWindow;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.EncodedTask;
@@ -158,7 +159,8 @@ final class JobRun implements TaskBatch.Sink {
             payload,
             first.plan.cost(),
             plan.options(),
-            elements);
+            elements,
+            cluster.hasChildren ? new Origin(program, 1, false, null) : null);
     PendingTask entry =
         task.isBatch()
             ? tasks.createBatch(task, terms, new TaskBatch(new PendingElements(elements), this))

@@ -3,11 +3,13 @@ package io.cusinart.benchmarks.placement;
 import static io.cusinart.benchmarks.placement.EventClock.MILLI;
 
 import io.cusinart.api.Priority;
+import io.cusinart.core.internal.context.IsolationHeaders;
 import io.cusinart.core.internal.placement.PoolRules;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.Payload;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,7 @@ final class ModelAttempt implements PoolRules.Task {
   private final EventClock clock;
   private final PoolRules<ModelAttempt> pool;
   private final long arrivedNanos;
+  private final boolean inChild;
 
   // The results that are not sent yet, in the format of a batch: the slot of a failure is empty.
   private final ByteArrayOutputStream slots = new ByteArrayOutputStream();
@@ -53,6 +56,8 @@ final class ModelAttempt implements PoolRules.Task {
     this.clock = worker.cluster.clock;
     this.inputs = worker.cluster.inputsOf(task);
     this.arrivedNanos = clock.nanoTime();
+    this.inChild =
+        worker.cluster.hasChildren && IsolationHeaders.seeksChild(task.originOrNone().headers());
   }
 
   @Override
@@ -99,7 +104,7 @@ final class ModelAttempt implements PoolRules.Task {
     phase = Phase.RUNNING;
     startedNanos = clock.nanoTime();
     sentNanos = startedNanos;
-    if (task.key().number() > 1) {
+    if (task.key().number() > 1 && !inChild) {
       link.reply(new Reply.Reported(task.key(), 0, ""));
     }
     startBody();
@@ -147,9 +152,9 @@ final class ModelAttempt implements PoolRules.Task {
 
   private void runBody(long nanos, JobPlan.End end) {
     clock.after(
-        Math.max(nanos, MIN_RUN_NANOS),
+        Math.max(nanos, MIN_RUN_NANOS) + (inChild ? worker.takeChild() : 0),
         () -> {
-          if (isRunning() && end == JobPlan.End.CRASHES) {
+          if (isRunning() && end == JobPlan.End.CRASHES && !inChild) {
             worker.cluster.crash(worker);
           } else if (isRunning()) {
             addResult(end);
@@ -162,7 +167,11 @@ final class ModelAttempt implements PoolRules.Task {
   private void addResult(JobPlan.End end) {
     InputRun input = inputs.get(position);
     boolean unavailable = end == JobPlan.End.UNAVAILABLE_ONCE && !input.threw;
-    if (unavailable || end == JobPlan.End.THROWS) {
+    if (inChild && end != JobPlan.End.CRASHES) {
+      worker.releaseChild();
+    }
+    if (unavailable || end == JobPlan.End.THROWS || end == JobPlan.End.CRASHES) {
+      Class<?> type = end == JobPlan.End.CRASHES ? VirtualMachineError.class : IOException.class;
       if (position == 0 && input.job.plan.options().retryFailures()) {
         recall(); // As a real worker does, so that the retry does not wait for the batch.
       }
@@ -171,7 +180,7 @@ final class ModelAttempt implements PoolRules.Task {
       flaws.add(
           unavailable
               ? new Reply.Flaw("Unavailable", "", "", MILLI, position)
-              : new Reply.Flaw("IOException", "", ""));
+              : new Reply.Flaw(type.getName(), "", ""));
     } else {
       input.returned = true;
       slots.writeBytes(new byte[] {1, 0});

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ModelWorker {
 
   static final long HEAP_BYTES = 1L << 30;
+  private static final long CHILD_START_NANOS = SECOND;
   private static final long LEASE_NANOS = 3 * SECOND;
   private static final long LOAD_INTERVAL_NANOS = 100 * MILLI;
 
@@ -53,6 +54,8 @@ final class ModelWorker {
   private List<Reply.Pool> published = List.of();
   private @Nullable SubmitterNode submitter;
   private long nextLoadNanos;
+  private int idleChildren;
+  private long childStartedNanos;
   private boolean alive = true;
 
   ModelWorker(ClusterModel cluster, int index, long incarnation) {
@@ -142,6 +145,20 @@ final class ModelWorker {
 
   void forget(AttemptKey key) {
     attempts.remove(key);
+  }
+
+  /** Returns the wait for a child JVM. Children start one at a time. */
+  long takeChild() {
+    if (idleChildren > 0) {
+      idleChildren--;
+      return 0;
+    }
+    childStartedNanos = Math.max(childStartedNanos, cluster.clock.nanoTime()) + CHILD_START_NANOS;
+    return childStartedNanos - cluster.clock.nanoTime();
+  }
+
+  void releaseChild() {
+    idleChildren++;
   }
 
   /** Returns the run time of a body that starts now. */

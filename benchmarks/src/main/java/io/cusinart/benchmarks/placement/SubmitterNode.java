@@ -84,6 +84,7 @@ final class SubmitterNode {
     tasks.updateRoutes(new Routes(Map.copyOf(links)));
     ClusterViewBuilder.Changes changes =
         views.updateNodes(members.stream().map(this::describe).toList());
+    changes.gone().forEach(tasks::workerDied);
     changes.trusted().forEach(tasks::nodeTrusted);
     changes.suspected().forEach(tasks::nodeSuspected);
     changes.draining().forEach(tasks::nodeDraining);
@@ -123,7 +124,6 @@ final class SubmitterNode {
     for (ModelLink link : links.values()) {
       ModelWorker worker = link.worker;
       if (worker.isAlive() && worker.state == NodeState.UP) {
-        views.recordReady(worker.incarnation);
         views.recordRoundTrip(worker.incarnation, link.drawDelay() + link.drawDelay());
         if (tasks.tasksOut() > 0) {
           LoadReport load = worker.readLoad();

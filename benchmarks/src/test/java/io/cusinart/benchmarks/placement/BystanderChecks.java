@@ -3,7 +3,6 @@ package io.cusinart.benchmarks.placement;
 import static io.cusinart.benchmarks.placement.EventClock.MILLI;
 import static io.cusinart.benchmarks.placement.EventClock.SECOND;
 
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.benchmarks.placement.JobPlan.End;
 import io.cusinart.core.task.TaskOutcome;
 import java.util.ArrayList;
@@ -36,14 +35,13 @@ final class BystanderChecks {
   }
 
   private void watchWorkers() {
-    List<InputRun> pending =
+    boolean waits =
         cluster
             .allInputs()
-            .filter(each -> each.outcome == null && !each.job.isCancelled())
-            .toList();
-    boolean waits = pending.stream().anyMatch(input -> input.sent.isEmpty());
+            .anyMatch(
+                each -> each.outcome == null && !each.job.isCancelled() && each.sent.isEmpty());
     for (ModelWorker worker : cluster.liveWorkers()) {
-      if (!waits || !worker.hasIdleThread() || mayIsolate(worker, pending)) {
+      if (!waits || !worker.hasIdleThread()) {
         idleNanos.remove(worker.incarnation);
       } else if (idleNanos.merge(worker.incarnation, INTERVAL_NANOS, Long::sum) == MAX_IDLE_NANOS) {
         found.add(
@@ -54,21 +52,8 @@ final class BystanderChecks {
     cluster.clock.after(INTERVAL_NANOS, this::watchWorkers);
   }
 
-  /** An input that was lost twice runs alone, on one of the workers that have died with it. */
-  private boolean mayIsolate(ModelWorker worker, List<InputRun> pending) {
-    return pending.stream()
-        .filter(input -> input.sent.size() > 1)
-        .map(input -> input.sent.stream().filter(this::isLost).map(InputRun.Sent::worker).toList())
-        .anyMatch(dead -> dead.size() > 1 && dead.contains(worker.index));
-  }
-
-  private boolean isLost(InputRun.Sent sent) {
-    return cluster.crashes.stream()
-        .anyMatch(crash -> crash.worker() == sent.worker() && crash.restartNanos() > sent.nanos());
-  }
-
   private void checkOutcome(InputRun input) {
-    boolean blamed = input.outcome instanceof TaskOutcome.Failed(RuntimeFailure.NodesDied _);
+    boolean blamed = input.outcome instanceof TaskOutcome.Failed;
     if (blamed != (input.plan.end() == End.CRASHES)) {
       found.add((blamed ? "innocent input is blamed: " : "bad input is not named: ") + input);
     } else if (!blamed && !input.isCompleted() && !input.job.isCancelled()) {
@@ -76,14 +61,10 @@ final class BystanderChecks {
     }
   }
 
-  /** The stores keep their quorum if a bad input ends only one worker at a time. */
   private void checkCrashesOfInput() {
-    if (cluster.plans.stream().allMatch(worker -> worker.faults().isEmpty())) {
-      for (int i = 1; i < cluster.crashes.size(); i++) {
-        if (cluster.crashes.get(i).nanos() < cluster.crashes.get(i - 1).restartNanos()) {
-          found.add("two workers are down at once: " + cluster.crashes);
-        }
-      }
+    if (cluster.plans.stream().allMatch(worker -> worker.faults().isEmpty())
+        && cluster.crashes.size() > 1) {
+      found.add("one input has ended several workers: " + cluster.crashes);
     }
   }
 }

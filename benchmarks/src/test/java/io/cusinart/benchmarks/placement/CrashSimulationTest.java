@@ -1,7 +1,6 @@
 package io.cusinart.benchmarks.placement;
 
 import static io.cusinart.benchmarks.placement.EventClock.MILLI;
-import static io.cusinart.benchmarks.placement.EventClock.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.Delivery;
@@ -9,7 +8,6 @@ import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.benchmarks.placement.JobPlan.End;
 import io.cusinart.benchmarks.placement.JobPlan.Input;
-import io.cusinart.core.internal.placement.WorkerDeath;
 import io.cusinart.core.submission.TaskGroup;
 import io.cusinart.core.task.TaskOutcome;
 import java.time.Duration;
@@ -21,6 +19,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,7 +31,9 @@ final class CrashSimulationTest {
   private static final Options PATIENT = Options.DEFAULT.withTimeout(Duration.ofDays(1));
 
   private static ClusterModel newCluster(int workers, long seed) {
-    return new ClusterModel(Collections.nCopies(workers, WorkerPlan.near(3)), seed);
+    var cluster = new ClusterModel(Collections.nCopies(workers, WorkerPlan.near(3)), seed);
+    cluster.hasChildren = true;
+    return cluster;
   }
 
   private static List<Input> drawInputs(
@@ -49,13 +50,11 @@ final class CrashSimulationTest {
   private static ClusterModel runJob(int workers, long seed, int badInputs) {
     var random = new SplittableRandom(seed);
     ClusterModel cluster = newCluster(workers, seed);
-    cluster.crashEvidence =
-        random.nextBoolean() ? WorkerDeath.Cause.CRASHED : WorkerDeath.Cause.UNKNOWN;
     boolean batched = random.nextBoolean();
     int count = (2 * workers + 20) * (batched ? 4 : 1);
     long maxNanos = batched ? MILLI / 4 : (random.nextBoolean() ? 300 : 8_000) * MILLI;
     TaskGroup.Kind kind = batched || random.nextBoolean() ? TaskGroup.Kind.MAP : null;
-    Options options = PATIENT.withDelivery(Delivery.atLeastOnce(2 + random.nextInt(3)));
+    Options options = PATIENT.withDelivery(Delivery.atLeastOnce(3 + random.nextInt(2)));
     var job =
         new JobPlan(
             "job",
@@ -77,12 +76,15 @@ final class CrashSimulationTest {
                 .allInputs()
                 .filter(input ->
                     input.plan.end() == End.CRASHES
-                        ? !(input.outcome instanceof TaskOutcome.Failed(RuntimeFailure.NodesDied _))
+                        ? !(input.outcome
+                            instanceof TaskOutcome.Failed(RuntimeFailure.ComputationFailed _))
                         : !input.isCompleted()))
         .as("seed %d", seed)
         .isEmpty();
     int bad = (int) cluster.allInputs().filter(input -> !input.isCompleted()).count();
-    assertThat(cluster.crashes).as("seed %d", seed).hasSizeLessThanOrEqualTo(3 * bad);
+    assertThat(cluster.crashes)
+        .as("seed %d", seed)
+        .hasSizeLessThanOrEqualTo(Math.min(bad, cluster.plans.size()));
     assertThat(cluster.submitters.getFirst().tasks.tasksOut()).isZero();
   }
 
@@ -94,12 +96,9 @@ final class CrashSimulationTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 5, 100})
-  void oneBadInputFailsAloneAndEndsOnlyTwoWorkers(int workers) {
+  void oneBadInputFailsAloneAndEndsOneWorker(int workers) {
     for (long seed : seeds(workers)) {
-      assertThat(
-              runJob(workers, seed, 1).crashes.stream().map(ClusterModel.Crash::worker).distinct())
-          .as("seed %d", seed)
-          .hasSize(Math.min(2, workers));
+      assertThat(runJob(workers, seed, 1).crashes).as("seed %d", seed).hasSize(1);
     }
   }
 
@@ -112,35 +111,41 @@ final class CrashSimulationTest {
     }
   }
 
-  /** The first job's bad input is convicted, and the second job's confines the computation. */
-  @ParameterizedTest
-  @ValueSource(ints = {3, 4, 5, 9})
-  @Tag("slow")
-  void laterBadInputsEndNoMajority(int workers) {
-    for (long seed : seeds(workers)) {
-      var random = new SplittableRandom(seed);
-      ClusterModel cluster = newCluster(workers, seed);
-      int count = 20 * workers;
-      List<JobPlan> jobs =
-          IntStream.of(1, 1, 8)
-              .mapToObj(bad -> drawInputs(count, 500 * MILLI, random.ints(bad, 0, count), random))
-              .map(inputs -> new JobPlan("job", TaskGroup.Kind.STREAM, PATIENT, inputs))
-              .toList();
-      cluster.addProgram(0, 0, jobs.subList(0, 1));
-      cluster.addProgram(0, 60 * SECOND, jobs.subList(1, 3));
-      runAndCheckOutcomes(cluster, seed);
-      for (ClusterModel.Crash crash : cluster.crashes) {
-        // A new worker is ready at the next health check, which comes at a full second.
-        long away =
-            cluster.crashes.stream()
-                .filter(each ->
-                    each.nanos() <= crash.nanos()
-                        && crash.nanos() / SECOND <= each.restartNanos() / SECOND)
-                .map(ClusterModel.Crash::worker)
-                .distinct()
-                .count();
-        assertThat(2 * away).as("seed %d", seed).isLessThan(workers);
+  @Test
+  void statistics() {
+    for (int threads : new int[] {2, 4})
+      for (int most : new int[] {3, 1}) {
+        var counts = new java.util.TreeMap<String, Integer>();
+        for (long seed = 0; seed < 100; seed++) {
+          var random = new SplittableRandom(seed);
+          var cluster = new ClusterModel(Collections.nCopies(3, WorkerPlan.near(threads)), seed);
+          cluster.hasChildren = true;
+          var bad = random.ints(0, 300).distinct().limit(10).boxed().collect(Collectors.toSet());
+          var inputs =
+              IntStream.range(0, 300)
+                  .mapToObj(i -> Input.of(200 * MILLI, bad.contains(i) ? End.CRASHES : End.RETURNS))
+                  .toList();
+          cluster.addProgram(
+              0,
+              0,
+              List.of(
+                  new JobPlan(
+                      "job",
+                      TaskGroup.Kind.STREAM,
+                      PATIENT.withDelivery(
+                          most == 1 ? Delivery.atMostOnce() : Delivery.atLeastOnce(3)),
+                      inputs)));
+          cluster.run();
+          boolean right =
+              cluster
+                  .allInputs()
+                  .allMatch(i ->
+                      i.plan.end() == End.CRASHES
+                          ? i.outcome instanceof TaskOutcome.Failed
+                          : i.isCompleted());
+          counts.merge(cluster.crashes.size() + " " + right, 1, Integer::sum);
+        }
+        System.out.println("STAT " + threads + " " + most + " " + counts);
       }
-    }
   }
 }

@@ -67,13 +67,11 @@ final class DrawnDeaths {
               case CRASHING_INPUT -> List.<WorkerPlan>of();
               case CRASHING_MACHINES -> drawCrashingMachines();
             });
-    boolean severalCrash = cause == Cause.CRASHING_MACHINES && plans.size() > 1;
     plans.addAll(Collections.nCopies(workers - plans.size(), WorkerPlan.near(threads)));
     Collections.shuffle(plans, random);
     var cluster = new ClusterModel(plans, random.nextLong());
-    cluster.recordsExitStatus = random.nextBoolean();
-    // Without an exit status, a task of submit moves at once, and may reach a second bad machine.
-    boolean submits = random.nextInt(4) == 0 && (cluster.recordsExitStatus || !severalCrash);
+    cluster.hasChildren = true;
+    boolean submits = random.nextInt(4) == 0;
     TaskGroup.Kind kind = oneOf(List.of(TaskGroup.Kind.STREAM, TaskGroup.Kind.MAP_ALL));
     var innocent = new JobPlan("innocent", submits ? null : kind, PATIENT, drawInputs(false));
     cluster.addProgram(0, 0, Collections.nCopies(random.nextInt(1, 3), innocent));

@@ -213,6 +213,11 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
   }
 
   @Override
+  public boolean isChildJvm() {
+    return true;
+  }
+
+  @Override
   public void flush() {
     // The worker waits for the program before it passes on the reply.
   }

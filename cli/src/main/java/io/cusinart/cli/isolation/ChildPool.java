@@ -10,11 +10,13 @@ import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.NodePlugin;
 import io.cusinart.core.settings.ExecutionSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -45,6 +47,7 @@ final class ChildPool implements ChildJvms {
   private final HostMemory memory = new HostMemory();
   private final Neighbours neighbours;
   private final int maxChildren;
+  private final boolean userPlugins;
   private final long configuredHeapBytes;
 
   // Guarded by this object.
@@ -62,9 +65,17 @@ final class ChildPool implements ChildJvms {
     this.execution = execution;
     this.commands = commands;
     this.neighbours = neighbours;
+    this.userPlugins =
+        ServiceLoader.load(NodePlugin.class, commands.loader()).stream()
+            .anyMatch(each -> !each.type().getName().startsWith("io.cusinart."));
     this.maxChildren =
         maxChildren > 0 ? maxChildren : CHILDREN_PER_THREAD * execution.effectiveCpuThreads();
     this.configuredHeapBytes = heapBytes;
+  }
+
+  @Override
+  public boolean hasUserPlugins() {
+    return userPlugins;
   }
 
   @Override
@@ -113,6 +124,7 @@ final class ChildPool implements ChildJvms {
           if (taken.isPresent() || (children.isEmpty() && System.nanoTime() - roomDeadline >= 0)) {
             return taken;
           }
+          run.attempt.checkWait(children.stream().anyMatch(ChildJvm::isChanging));
           blocksNestedTasks = mayBlockNestedTasks();
           if (released || !blocksNestedTasks) {
             wait(POLL_INTERVAL.toMillis());

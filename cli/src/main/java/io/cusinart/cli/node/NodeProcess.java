@@ -12,9 +12,9 @@ import io.cusinart.cli.options.DriverMemory;
 import io.cusinart.cli.options.StopDeadline;
 import io.cusinart.cli.terminal.NodeUpLine;
 import io.cusinart.core.Cusinart;
-import io.cusinart.core.internal.monitoring.SupervisorRole;
 import io.cusinart.core.internal.programs.WorkerSupport;
 import io.cusinart.core.internal.restarts.RestartService;
+import io.cusinart.core.internal.restarts.SupervisedProcess;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.node.IncarnationListener;
 import io.cusinart.core.services.KernelServices;
@@ -217,7 +217,7 @@ final class NodeProcess {
    * the exit status.
    */
   int awaitEnd() {
-    if (SupervisorRole.ofThisProcess().isPresent()) {
+    if (System.getProperty(SupervisedProcess.PROPERTY) != null) {
       node.services()
           .findService(RestartService.class)
           .ifPresent(each -> each.enable(new ProcessRestart(node, this::restart)));

@@ -3,7 +3,6 @@ package io.cusinart.cli.node;
 import com.typesafe.config.Config;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.execution.PoolUsage;
-import io.cusinart.core.internal.monitoring.SupervisorRole;
 import io.cusinart.core.internal.restarts.SupervisedProcess;
 import io.cusinart.core.membership.DebuggedMembers;
 import io.cusinart.core.node.NodeControl;
@@ -31,8 +30,8 @@ final class ProcessRestart implements SupervisedProcess {
 
   /** Marks this process as supervised if its environment shows that. Precedes the node's start. */
   static void detectSupervisor() {
-    if (SupervisorRole.ofThisProcess().isEmpty() && hasPlatformSupervisor()) {
-      System.setProperty(SupervisorRole.PROPERTY, "");
+    if (hasPlatformSupervisor()) {
+      System.setProperty(PROPERTY, "");
     }
   }
 

@@ -2,7 +2,7 @@ package io.cusinart.cli.up;
 
 import io.cusinart.cli.logging.RotatedLog;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
-import io.cusinart.core.internal.monitoring.SupervisorRole;
+import io.cusinart.core.internal.restarts.SupervisedProcess;
 import io.cusinart.healing.plan.ProvisionedNode;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessFailure;
@@ -136,7 +136,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   private void startNode(SupervisedNode node) {
     JavaProcess process;
     try {
-      String supervised = "-D" + SupervisorRole.PROPERTY + "=" + exitFileOf(node);
+      String supervised = "-D" + SupervisedProcess.PROPERTY;
       var command = settings.commands().command(node.spec()).plusJvmArgs(supervised);
       process = group.start(command.withName(node.name()));
     } catch (RuntimeException e) { // from the caller's factory, or from the start itself
@@ -150,10 +150,6 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     publish();
     process.onLine(line -> onLine(node, process, line));
     var _ = process.onExit().thenAccept(status -> loop.run(() -> onExit(node, process, status)));
-  }
-
-  private static String exitFileOf(SupervisedNode node) {
-    return node.log().file().toAbsolutePath().resolveSibling(node.name() + ".exit").toString();
   }
 
   private void onLine(SupervisedNode node, JavaProcess process, String line) {
@@ -215,7 +211,6 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   private void onExit(SupervisedNode node, JavaProcess process, int status) {
     if (node.runs(process)) {
       running.remove(node.name(), process);
-      new SupervisorRole(process.pid(), exitFileOf(node)).writeExitStatus(status);
       loop.runGuarded(() -> settings.commands().onExit(node.spec()));
       Optional<String> planned = node.findPlannedRestart(status);
       if (node.isRetired()) {

@@ -153,6 +153,7 @@ final class AttemptBody {
     try {
       return context.services().byType().apply(type);
     } catch (TaskRefusedException missing) {
+      isolated().ifPresent(IsolatedAttempt::onMissingService);
       var failure = new RuntimeFailure.Invalid(String.valueOf(missing.getMessage()));
       missingService = failure;
       throw failure;
@@ -189,13 +190,12 @@ final class AttemptBody {
       if (reply.isEmpty()) {
         reply = loadInputs();
       }
-      if (reply.isEmpty() && IsolationHeaders.isIn(task.originOrNone().headers())) {
+      if (reply.isEmpty() && IsolationHeaders.seeksChild(task.originOrNone().headers())) {
         isolated = new IsolatedAttempt(attempt, scope);
         reply = isolated.run();
       }
-      return reply.isPresent() ? reply.get() : runInContext();
+      return reply.isPresent() ? reply.get() : runInContext(attempt, task.input());
     } finally {
-      copy.close();
       views.close();
       TaskScope.Build build = build();
       if (build != null) {
@@ -282,14 +282,14 @@ final class AttemptBody {
     return new Reply.Refused(task.key(), reason, text, RETRY_AFTER);
   }
 
-  /** Restores the submitter's context for the whole attempt, unless each element does that. */
-  private Reply runInContext() {
+  /** Runs the attempt or one element in the submitter's context, unless each element does that. */
+  Reply runInContext(TaskContext own, Payload input) {
     Map<String, String> headers = task.originOrNone().headers();
-    if (headers.isEmpty() || IndependenceHeader.isIn(headers)) {
-      return runInScope();
+    if (headers.isEmpty() || (IndependenceHeader.isIn(headers) && own instanceof TaskAttempt)) {
+      return runInScope(own, input);
     }
-    try (var _ = restoreContext(ContextHeaders.ofPropagators(headers), attempt)) {
-      return runInScope();
+    try (var _ = restoreContext(ContextHeaders.ofPropagators(headers), own)) {
+      return runInScope(own, input);
     }
   }
 
@@ -303,33 +303,36 @@ final class AttemptBody {
     return (build == null ? ofNode : build.propagators(ofNode)).restore(headers, taskContext);
   }
 
-  private Reply runInScope() {
+  private Reply runInScope(TaskContext own, Payload input) {
     try {
-      return decodeAndExecute();
+      return decodeAndExecute(own, input);
     } catch (Throwable thrown) {
       copy.markSpent();
       return attempt.isGivenUpBy(thrown) ? new Reply.GivenUp(task.key(), true) : threw(thrown);
     } finally {
+      copy.close();
       flushOutput();
     }
   }
 
-  private Reply decodeAndExecute() throws Exception {
+  private Reply decodeAndExecute(TaskContext own, Payload encoded) throws Exception {
     Object computation;
     Object input;
     try {
       computation = copy.open();
-      if (computation instanceof DistributedComputation<?, ?> body && task.elements() != null) {
+      if (computation instanceof DistributedComputation<?, ?> body
+          && task.elements() != null
+          && own instanceof TaskAttempt) {
         return BatchAttempt.run(attempt, body, task.elements());
       }
-      input = codec().decode(task.input());
+      input = codec().decode(encoded);
     } catch (IncompatibleClassException foreign) {
       return incompatible(foreign);
     } catch (RuntimeFailure.Invalid unreadable) {
       return new Reply.Unusable(task.key(), ThrowableFormatter.shorten(unreadable.getMessage()));
     }
     return computation instanceof DistributedComputation<?, ?> body
-        ? completed(execute(body, input, attempt))
+        ? completed(execute(body, input, own))
         : new Reply.Unusable(task.key(), notAComputation());
   }
 

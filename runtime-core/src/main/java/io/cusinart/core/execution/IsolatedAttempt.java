@@ -4,10 +4,14 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.context.IsolationHeaders;
+import io.cusinart.core.internal.context.IsolationHeaders.Suspected;
 import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.internal.isolation.ChildJvms;
 import io.cusinart.core.internal.isolation.ChildJvms.Place;
+import io.cusinart.core.internal.isolation.SuspectPolicy;
 import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Flaw;
 import io.cusinart.core.protocol.Request;
@@ -25,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs an attempt in {@link ChildJvms}, in place of its body. The worker decodes nothing, because
  * that would run the user's code. Each element of a batch is sent as a task of its own, so that the
- * end of a child concerns one input. The public methods are thread-safe.
+ * end of a child concerns one input. The worker itself runs an input if its {@link SuspectPolicy}
+ * says so. The public methods are thread-safe.
  */
 final class IsolatedAttempt implements ChildJvms.Attempt {
   private static final String NO_CHILDREN =
@@ -34,13 +39,18 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   private final TaskAttempt attempt;
   private final Request.RunTask task;
   private final TaskScope scope;
+  private final @Nullable SuspectPolicy suspect;
   private volatile @Nullable Place place;
+  private volatile boolean inChild;
+  private boolean beganInWorker;
   private StateToken writes = StateToken.NONE;
 
   IsolatedAttempt(TaskAttempt attempt, TaskScope scope) {
     this.attempt = attempt;
     this.task = attempt.task();
     this.scope = scope;
+    Suspected reason = Suspected.in(task.originOrNone().headers());
+    this.suspect = reason == null ? null : new SuspectPolicy(reason);
   }
 
   @Override
@@ -61,6 +71,24 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
       attempt.releaseSlot();
     } else {
       attempt.reclaimSlot();
+    }
+  }
+
+  @Override
+  public void checkWait(boolean changing) {
+    if (suspect != null && !suspect.mayWait(changing, System.nanoTime())) {
+      throw new RuntimeFailure.Invalid("no child JVM is free");
+    }
+  }
+
+  /**
+   * Gives up a suspected task that has asked its child JVM for an object of the worker. The task
+   * must not go on, because it could catch the failure, and return or write something else.
+   */
+  void onMissingService() {
+    if (inChild && suspect != null && suspect.isRepeatable()) {
+      var _ = attempt.abandon();
+      throw new LinkageError("the task needs an object of its worker, and starts again there");
     }
   }
 
@@ -87,17 +115,40 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
     return Optional.ofNullable(place);
   }
 
-  /** Returns the last reply of the attempt; empty if this JVM has no children, and must run it. */
+  /** Returns the last reply of the attempt; empty if this JVM must run all of it. */
   Optional<Reply> run() {
+    Optional<Reply> last = runInChildren();
+    if (last.isEmpty() && suspect != null) {
+      reportStartInWorker();
+    }
+    return last;
+  }
+
+  /** From now on, the death of this worker counts against the task. */
+  private void reportStartInWorker() {
+    if (!beganInWorker && attempt.attempt() > 1) {
+      attempt.replies.reportStart(new Reply.Reported(task.key(), 0, ""));
+    }
+    beganInWorker = true;
+  }
+
+  private Optional<Reply> runInChildren() {
     TaskServices services = attempt.context().services();
     ChildJvms children;
     try {
       children = (ChildJvms) services.byType().apply(ChildJvms.class);
     } catch (TaskRefusedException _) {
-      services.scopes().get().warnProgram(attempt.program(), "isolation", NO_CHILDREN);
+      inChild = services.scopes().get().isChildJvm();
+      if (suspect == null) {
+        services.scopes().get().warnProgram(attempt.program(), "isolation", NO_CHILDREN);
+      }
       return Optional.empty();
     } catch (RuntimeFailure | CancellationException starting) {
       return Optional.of(notStarted(starting));
+    }
+    if (suspect != null
+        && !suspect.allowsChild(build() != null, children.hasUserPlugins(), remainingNanos())) {
+      return Optional.empty();
     }
     // The pool must add no threads for this wait, because each would need a further child.
     attempt.setFetching(true);
@@ -167,20 +218,13 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   /** Runs one input, and returns its reply with the key and the durations of this attempt. */
   private Reply runOne(ChildJvms children, TaskContext context, Payload input) {
     AttemptKey key = task.key();
-    Reply reply;
-    try {
-      reply =
-          attempt.cancelled()
-              ? new Reply.GivenUp(key, false)
-              : children.run(requestOf(context.id(), input), context, this);
-    } catch (RuntimeFailure | CancellationException failed) {
-      reply = notStarted(failed);
+    Reply reply = runInChild(children, context, input, task.memoryBytes());
+    if (suspect != null && suspect.needsLargerHeap(reply)) {
+      reply = runInChild(children, context, input, SuspectPolicy.memoryOfWorker());
     }
-    if (reply instanceof Reply.WithWrites(Reply inner, StateToken token)) {
-      writes = writes.merge(token);
-      reply = inner;
+    if (suspect != null && suspect.needsWorker(reply) && !attempt.cancelled()) {
+      return runInWorker(context, input);
     }
-    attempt.body().flushLines();
     return switch (reply) {
       case Reply.Completed(_, Payload result, _, _, boolean reused) ->
           new Reply.Completed(key, result, attempt.timing(), null, reused);
@@ -199,10 +243,50 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
     };
   }
 
-  private Request.RunTask requestOf(TaskId id, Payload input) {
+  private Reply runInChild(ChildJvms children, TaskContext context, Payload input, long memory) {
+    if (suspect != null) {
+      suspect.startWait(remainingNanos(), System.nanoTime());
+    }
+    Reply reply;
+    try {
+      reply =
+          attempt.cancelled()
+              ? new Reply.GivenUp(task.key(), false)
+              : children.run(requestOf(context.id(), input, memory), context, this);
+    } catch (RuntimeFailure | CancellationException failed) {
+      reply = notStarted(failed);
+    }
+    if (reply instanceof Reply.WithWrites(Reply inner, StateToken token)) {
+      writes = writes.merge(token);
+      reply = inner;
+    }
+    attempt.body().flushLines();
+    return reply;
+  }
+
+  private Reply runInWorker(TaskContext context, Payload input) {
+    reportStartInWorker();
+    place = null;
+    attempt.setFetching(false);
+    Reply reply = attempt.body().runInContext(context, input);
+    attempt.setFetching(true);
+    if (context instanceof ElementContext && reply instanceof Reply.Threw threw) {
+      attempt.body().views.onTaskEnd(false);
+      var _ = attempt.body().recordFailure(context.id(), input, threw.flaw());
+    }
+    return reply;
+  }
+
+  private long remainingNanos() {
+    return Math.max(1, Instant.now().until(attempt.deadline()).toNanos());
+  }
+
+  /** The request of a suspected task still declares its memory, which the child gets as heap. */
+  private Request.RunTask requestOf(TaskId id, Payload input, long memory) {
+    Origin origin = task.originOrNone();
     return new Request.RunTask(
         new AttemptKey(id, task.key().number(), task.key().incarnation()),
-        Math.max(1, Instant.now().until(attempt.deadline()).toNanos()),
+        remainingNanos(),
         0,
         task.blocking(),
         task.priority(),
@@ -210,6 +294,8 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
         input,
         null,
         task.depth(),
-        task.origin());
+        memory == 0
+            ? origin
+            : origin.withHeaders(IsolationHeaders.addTo(origin.headers(), memory)));
   }
 }

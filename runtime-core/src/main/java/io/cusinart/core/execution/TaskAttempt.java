@@ -4,6 +4,7 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.context.IsolationHeaders.Suspected;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Timing;
@@ -91,7 +92,7 @@ final class TaskAttempt implements Runnable, TaskContext, QueuedAttempt, Calling
     if (!markStarted(now)) {
       return;
     }
-    if (attempt() > 1) {
+    if (attempt() > 1 && Suspected.in(task.originOrNone().headers()) == null) {
       // An earlier attempt of this task was lost, perhaps because its body has ended the process.
       // In case this happens again, the submitter must know that this attempt has started.
       replies.reportStart(new Reply.Reported(task.key(), 0, ""));

@@ -40,6 +40,11 @@ public interface TaskScopes {
   /** Records an attempt that has run, after its last reply was sent. Called for every attempt. */
   default void recordEnd(RunningAttempt attempt, Reply last) {}
 
+  /** Tests if this JVM is the child of a worker. */
+  default boolean isChildJvm() {
+    return false;
+  }
+
   /** Records that an element of a batch has failed. */
   default void recordFailedElement() {}
 

@@ -6,6 +6,7 @@ import io.cusinart.core.settings.NodeSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +34,9 @@ public final class Release14 {
 
   /** Unless all reports of the file store say this, release 14 does not pack small objects. */
   public static final boolean READS_PACKS = true;
+
+  /** Without this role, release 14 would let a crashing input end two workers at once. */
+  public static final String SUPERVISED_ROLE = "cusinart-supervised-0-";
 
   /** Every member of release 14 has this role, whatever its settings, and no earlier one has. */
   private static final String SHARED_COMPUTATIONS = "cusinart-shared-computations";
@@ -62,6 +66,15 @@ public final class Release14 {
     return node.worker()
         && node.state() != NodeState.DOWN
         && MemberRoles.protocol(roles).filter(protocol -> protocol == 14).isPresent();
+  }
+
+  /** Returns the members that run release 14. */
+  public static Set<Long> incarnationsIn(NodeManager nodes) {
+    return nodes.snapshot().stream()
+        .flatMap(each -> ProtocolPolicy.Peer.of(each.info(), each.roles()).stream())
+        .filter(peer -> peer.protocol() == 14)
+        .map(peer -> peer.node().incarnation())
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Returns the protocol number of a member that announces none. */

@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.core.artery.ArteryTls;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.internal.monitoring.NodeVersion;
-import io.cusinart.core.internal.monitoring.SupervisorRole;
+import io.cusinart.core.internal.restarts.SupervisedProcess;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.Release14;
 import io.cusinart.core.security.TlsIdentity;
@@ -114,7 +114,9 @@ final class NodeConfig {
       roles.add(profile(settings).toRole());
       if (settings.worker()) {
         roles.add(MemberRoles.LEASES);
-        SupervisorRole.ofThisProcess().map(SupervisorRole::toRole).ifPresent(roles::add);
+        if (System.getProperty(SupervisedProcess.PROPERTY) != null) {
+          roles.add(Release14.SUPERVISED_ROLE);
+        }
       }
     }
     return roles;

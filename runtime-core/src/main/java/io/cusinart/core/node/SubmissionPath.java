@@ -220,12 +220,8 @@ final class SubmissionPath {
     long sentNanos = System.nanoTime();
     CompletionStage<LoadReport> reply = diagnostics.healthProtocol().check(worker, timeout);
     var _ =
-        reply.thenAccept(load -> {
-          views.recordRoundTrip(worker.incarnation(), System.nanoTime() - sentNanos);
-          if (load.self() != null && load.self().ready()) {
-            views.recordReady(worker.incarnation());
-          }
-        });
+        reply.thenAccept(
+            _ -> views.recordRoundTrip(worker.incarnation(), System.nanoTime() - sentNanos));
     return reply;
   }
 

@@ -268,6 +268,9 @@ public sealed interface Reply extends WireMessage {
 
     /** Returns the reply with these writes, or the reply itself if there are none. */
     public static Reply of(Reply reply, StateToken writes) {
+      if (reply instanceof WithWrites(Reply inner, StateToken earlier)) {
+        return new WithWrites(inner, earlier.merge(writes));
+      }
       return writes.isEmpty() ? reply : new WithWrites(reply, writes);
     }
 

@@ -13,6 +13,8 @@ import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.membership.Release14;
+import io.cusinart.core.membership.Suspicion;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.submission.ClusterViewBuilder;
@@ -142,7 +144,6 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
   private final RoutingTable routes;
   private final DirectExecutors directExecutors;
   private final Registration watching;
-  private final SupervisedWorkers supervised;
   private final SuspicionDeadline cutOff = new SuspicionDeadline();
   private Collection<Fact> facts = List.of();
   private long sweptNanos = System.nanoTime();
@@ -183,7 +184,6 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
     this.submissions = submissions;
     this.views = dependencies.views();
     this.nodes = dependencies.nodes();
-    this.supervised = new SupervisedWorkers(nodes);
     this.replyHandler = new ReplyHandler(submissions, views, dependencies.facts());
     submissions.sweeping().startFrequentSweeps(() -> self.tell(SweepFrequently.INSTANCE));
     self.startPeriodicTimer(Sweep.INSTANCE, SWEEP_INTERVAL);
@@ -315,8 +315,13 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
 
   private void onNodesChanged(List<NodeInfo> list) {
     views.setInterrupted(nodes.interrupted());
-    supervised.update(list).forEach(submissions::workerDied);
+    views.setOfRelease14(Release14.incarnationsIn(nodes));
     ClusterViewBuilder.Changes changes = views.updateNodes(list);
+    // A silent worker may be alive, and a submitter that was removed sees all workers disappear.
+    changes.suspected().stream()
+        .filter(each -> nodes.suspicionsOf(each).contains(Suspicion.DISCONNECTED))
+        .forEach(submissions::workerDied);
+    changes.gone().stream().filter(_ -> nodes.isCurrent()).forEach(submissions::workerDied);
     changes.trusted().forEach(submissions::nodeTrusted);
     changes.suspected().forEach(submissions::nodeSuspected);
     changes.draining().forEach(submissions::nodeDraining);

@@ -284,13 +284,6 @@ public final class WorkerWindows {
     return Math.clamp(slots, 0, Integer.MAX_VALUE);
   }
 
-  /** Returns whether the worker has no task of this depth, in either pool. */
-  public boolean isEmpty(long incarnation, int depth) {
-    Window window = of(incarnation);
-    return window.load(new Lane(false, depth, false)).used.get() == 0
-        && window.load(new Lane(true, depth, false)).used.get() == 0;
-  }
-
   /** Returns how many threads a computation takes in a cpu pool that has grown, otherwise 0. */
   int threadsIfGrown(NodeView node, Lane lane, String computation) {
     Window window = of(node.info().incarnation());

@@ -3,7 +3,6 @@ package io.cusinart.core.submission;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.placement.ComputationHealth;
-import io.cusinart.core.internal.placement.CrashPolicy.Restriction;
 import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.internal.placement.Standing;
 import io.cusinart.core.internal.placement.SubmitterEnvironment;
@@ -48,7 +47,7 @@ final class AttemptPlacer {
   final ResultSizes resultSizes = new ResultSizes();
   final FailureStreaks failures;
   final LateBinding binding;
-  final CrashRestrictions crashes;
+  final CrashTracker crashes;
   private volatile Routes routes = Routes.NONE;
 
   /** Creates a placer without routes. */
@@ -61,7 +60,7 @@ final class AttemptPlacer {
     this.session = session;
     this.dependencies = dependencies;
     this.windows = new WorkerWindows(dependencies.settings().blockingThreads());
-    this.crashes = new CrashRestrictions(dependencies.views(), windows, failures, environment);
+    this.crashes = new CrashTracker(dependencies.views(), failures, environment);
     this.binding =
         new LateBinding(windows, dependencies.outstanding(), dependencies.costs(), failures);
   }
@@ -114,21 +113,6 @@ final class AttemptPlacer {
     return health == null ? Set.of() : health.suspects();
   }
 
-  /** Returns the workers to which the task would not go if it were recalled. */
-  Set<Long> unwantedBy(PendingTask entry) {
-    if (!crashes.mayApplyTo(entry)) {
-      return suspectsOf(entry);
-    }
-    ClusterView view = dependencies.views().view();
-    var unwanted = new HashSet<Long>();
-    view.nodes().forEach(node -> unwanted.add(node.info().incarnation()));
-    if (crashes.of(entry) != Restriction.ALONE) {
-      ClusterView allowed = crashes.narrow(entry, view, eligibleFor(entry, view, Set.of()));
-      allowed.nodes().forEach(node -> unwanted.remove(node.info().incarnation()));
-    }
-    return unwanted;
-  }
-
   /** Returns whether the task avoids this worker, because an eligible one has a better record. */
   boolean avoids(PendingTask entry, long incarnation) {
     ComputationHealth health = failures.of(entry.task.name());
@@ -152,8 +136,10 @@ final class AttemptPlacer {
   }
 
   /** Returns the origin of an attempt, with the writes that its worker must see. */
-  @Nullable Origin originFor(PendingTask entry, Decision.Chosen chosen) {
-    return Origin.withWrites(entry.originFor(chosen.node()), session.tokenFor(entry.group));
+  @Nullable Origin originFor(PendingTask entry, int attempt, Decision.Chosen chosen) {
+    Origin origin =
+        Origin.withWrites(entry.originFor(chosen.node()), session.tokenFor(entry.group));
+    return crashes.mark(entry, attempt, origin, chosen.node().incarnation());
   }
 
   Routes routes() {
@@ -179,7 +165,13 @@ final class AttemptPlacer {
         decision = place(view, entry, excluded);
       } else {
         TaskRequest request = requestFor(entry, excluded);
-        Optional<Decision> bound = bind(entry, view, demandOf(entry, request, position), avoid);
+        Optional<Decision> bound =
+            binding.place(
+                dependencies.scheduler().get(),
+                view,
+                demandOf(entry, request, position),
+                FailureMonitor.fatalFaultsOf(entry),
+                environment.random());
         if (bound.isEmpty()) {
           return new Result.Held(opening ? requestFor(entry, avoid) : request);
         }
@@ -206,36 +198,6 @@ final class AttemptPlacer {
         }
       }
     }
-  }
-
-  /** Places a task among the workers that recent crashes leave to it; empty if it must be held. */
-  private Optional<Decision> bind(
-      PendingTask entry, ClusterView view, LateBinding.Demand demand, Set<Long> avoid) {
-    ClusterView allowed = view;
-    if (crashes.mayApplyTo(entry)) {
-      List<NodeView> eligible = eligibleFor(entry, view, avoid);
-      if (!eligible.isEmpty()) {
-        allowed = crashes.narrow(entry, view, eligible);
-        if (allowed.upCount() == 0) {
-          return Optional.empty();
-        }
-      }
-    }
-    return binding.place(
-        dependencies.scheduler().get(),
-        allowed,
-        demand,
-        FailureMonitor.fatalFaultsOf(entry),
-        environment.random());
-  }
-
-  /** Leaves out the workers on which the computation fails, unless there are no others. */
-  private List<NodeView> eligibleFor(PendingTask entry, ClusterView view, Set<Long> avoid) {
-    List<NodeView> all = LateBinding.eligible(view, requestFor(entry, avoid), environment.random());
-    Set<Long> failing = suspectsOf(entry);
-    List<NodeView> healthy =
-        all.stream().filter(node -> !failing.contains(node.info().incarnation())).toList();
-    return healthy.isEmpty() ? all : healthy;
   }
 
   private LateBinding.Demand demandOf(

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.RuntimeFailure.ComputationFailed;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.placement.ComputationHealth;
 import io.cusinart.core.internal.placement.FailureKind;
@@ -41,6 +42,7 @@ final class AttemptResultHandler {
   private final WaitTimes waits;
   private final ResultSizes resultSizes;
   private final CostRecorder costs;
+  private final CrashTracker crashes;
   final RefusedTasks refused;
   final IndependentRetries retries;
   private final AtomicLong reusedBySingleTasks = new AtomicLong();
@@ -54,6 +56,7 @@ final class AttemptResultHandler {
       AttemptPlacer placer) {
     this.environment = placer.environment;
     this.resultSizes = placer.resultSizes;
+    this.crashes = placer.crashes;
     this.dependencies = dependencies;
     this.entries = entries;
     this.driver = driver;
@@ -94,7 +97,7 @@ final class AttemptResultHandler {
           entry.machine.attemptEnded(
               key.number(),
               key.incarnation(),
-              withinDeadline(entry, outcome),
+              withinDeadline(entry, checkCrash(entry, key, outcome)),
               timing.queuedNanos(),
               timing.ranNanos());
       if (action instanceof TaskAction.End
@@ -120,6 +123,26 @@ final class AttemptResultHandler {
     if (mayWait && entry.machine.isParked() && !entry.machine.hasEnded()) {
       refused.add(entry, tried);
     }
+  }
+
+  /** The elements of a batch are checked as their results arrive. */
+  private AttemptResult checkCrash(PendingTask entry, AttemptKey key, AttemptResult outcome) {
+    return entry.batch == null
+            && outcome
+                instanceof
+                AttemptResult.Failed(ComputationFailed cause, long delay, boolean missing)
+        ? new AttemptResult.Failed(
+            cause,
+            crashes.inputFailed(entry, key.incarnation(), cause.remoteType(), delay),
+            missing)
+        : outcome;
+  }
+
+  private Reply.Flaw checkCrash(PendingTask entry, AttemptKey key, Reply.Flaw flaw) {
+    long delay = crashes.inputFailed(entry, key.incarnation(), flaw.type(), flaw.retryAfterNanos());
+    return delay == flaw.retryAfterNanos()
+        ? flaw
+        : new Reply.Flaw(flaw.type(), flaw.message(), flaw.stack(), delay, 0);
   }
 
   /** Makes a transient failure final if the task's deadline would pass during the delay. */
@@ -207,7 +230,7 @@ final class AttemptResultHandler {
     boolean separately = IndependentRetries.applyTo(entry);
     int count = 0;
     for (int i = 0; i < positions.length; i++) {
-      Reply.Flaw flaw = results.flaws().get(i);
+      Reply.Flaw flaw = checkCrash(entry, key, results.flaws().get(i));
       int element = reply.elementAt(positions[i]);
       if (element == PendingElements.LATE || !isRetried(entry, flaw)) {
         continue;

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 
-/** Divides the recalled or lost elements of a batch into smaller batches. Stateless. */
+/** Divides the recalled elements of a batch into smaller batches. Stateless. */
 final class BatchSplitter {
   /** A part that is still too long is recalled and divided in turn. */
   private static final int PARTS = 32;
@@ -43,24 +43,6 @@ final class BatchSplitter {
         from = to;
       }
     }
-    entry.addParts(parts);
-    return parts;
-  }
-
-  /**
-   * Leaves only the first pending element in a batch, and returns a batch of one for each of the
-   * others, with the attempts so far. Needs the lock of the batch.
-   */
-  static List<PendingTask> separate(
-      PendingTask entry, Function<Options, TaskStateMachine> stateMachines, long nowNanos) {
-    PendingElements pending = requireNonNull(entry.batch).pending();
-    int[] others = Arrays.stream(pending.pendingIndexes()).skip(1).toArray();
-    pending.complete(others);
-    List<PendingTask> parts =
-        Arrays.stream(others)
-            .mapToObj(index -> partOf(entry, new int[] {index}, stateMachines, nowNanos))
-            .toList();
-    parts.forEach(part -> part.machine.inheritAttempts(entry.machine));
     entry.addParts(parts);
     return parts;
   }

@@ -59,10 +59,10 @@ public final class ClusterViewBuilder {
   private final Map<Long, NodeView> loads = new LinkedHashMap<>();
 
   private final Map<Long, Long> roundTrips = new ConcurrentHashMap<>();
-  private final Set<Long> ready = ConcurrentHashMap.newKeySet();
   private final Set<Long> retiring = ConcurrentHashMap.newKeySet();
   private volatile Snapshot snapshot = new Snapshot(ClusterView.EMPTY, Map.of());
   private volatile Set<Long> interrupted = Set.of();
+  private volatile Set<Long> ofRelease14 = Set.of();
   private Optional<NodeId> selfAsWorker = Optional.empty();
   private int unpublishedReports;
 
@@ -90,7 +90,6 @@ public final class ClusterViewBuilder {
         .forEach(changes.gone()::add);
     replaceMembers(fresh.values());
     roundTrips.keySet().retainAll(fresh.keySet());
-    ready.retainAll(fresh.keySet());
     retiring.retainAll(fresh.keySet());
     rebuild(fresh);
     return changes;
@@ -136,6 +135,15 @@ public final class ClusterViewBuilder {
     return interrupted;
   }
 
+  /** Sets the incarnations that run release 14. */
+  public void setOfRelease14(Set<Long> members) {
+    ofRelease14 = members;
+  }
+
+  boolean isOfRelease14(long incarnation) {
+    return ofRelease14.contains(incarnation);
+  }
+
   /** Records a load report, unless its node is no member. */
   public void updateLoad(LoadReport report) {
     NodeInfo node = snapshot.members().get(report.incarnation());
@@ -160,19 +168,9 @@ public final class ClusterViewBuilder {
     roundTrips.put(incarnation, nanos);
   }
 
-  /** Records that a worker has reported no blocking health issue. Thread-safe. */
-  public void recordReady(long incarnation) {
-    ready.add(incarnation);
-  }
-
   /** Records for the next view whether a worker waits for its removal. Thread-safe. */
   public void recordRetiring(long incarnation, boolean isRetiring) {
     var _ = isRetiring ? retiring.add(incarnation) : retiring.remove(incarnation);
-  }
-
-  /** Returns whether a worker has been ready since its start. Thread-safe. */
-  boolean isReady(long incarnation) {
-    return ready.contains(incarnation);
   }
 
   /** Passes on the round trips that were recorded since the last call, by incarnation. */

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Target;
-import io.cusinart.core.internal.placement.CrashPolicy.Restriction;
 import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.Exclusions;
@@ -47,7 +46,6 @@ final class DispatchQueue {
       Target target,
       long memoryClass,
       Exclusions excluded,
-      Restriction restriction,
       String computation) {}
 
   private final SubmitterEnvironment environment;
@@ -142,7 +140,6 @@ final class DispatchQueue {
             request.owner().<Target>map(Target.Node::new).orElse(request.target()),
             Long.highestOneBit(request.cost().memoryBytes()),
             request.excluded(),
-            placer.crashes.of(entry),
             mixed && !placer.suspectsOf(entry).isEmpty() ? request.computation() : "");
     if (entry.ticket != null && entry.ticket.flow().constraint().equals(constraint)) {
       return;
@@ -158,9 +155,6 @@ final class DispatchQueue {
     var ticket = new HeldTasks.Ticket<>(entry, flow, sizeOf(entry), entry.id.sequence(), nanos);
     boolean deferred = awaitsLookAhead(entry);
     entry.startHold(ticket, nowNanos);
-    if (constraint.restriction() == Restriction.WAITING) {
-      entry.waitingFor = "a restarted worker, because a task of its computation may crash the JVM";
-    }
     countUnsent(entry, 1);
     synchronized (held) {
       // A task behind others is offered by the drain that sends them.
@@ -172,11 +166,6 @@ final class DispatchQueue {
       // A worker may have become free between the placement and now.
       requestDrain();
     }
-  }
-
-  /** Returns the restriction under which a task was held. */
-  static Restriction restrictionOf(HeldTasks.Ticket<PendingTask> ticket) {
-    return ((Constraint) ticket.flow().constraint()).restriction();
   }
 
   private static void countUnsent(PendingTask entry, int change) {

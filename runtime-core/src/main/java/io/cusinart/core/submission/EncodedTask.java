@@ -73,6 +73,10 @@ public record EncodedTask(
     return elements > 0;
   }
 
+  boolean isShipped() {
+    return origin != null && origin.build() != 0;
+  }
+
   /** Returns the number of outcomes. */
   int outcomes() {
     return Math.max(1, elements);

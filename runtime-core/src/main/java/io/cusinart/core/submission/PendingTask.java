@@ -133,6 +133,9 @@ public final class PendingTask {
 
   volatile boolean parentTimedOut;
 
+  /** True if the submitter, and not the program, has asked for a child JVM. */
+  boolean sentAsSuspect;
+
   private int recallRequestedFor;
   private List<PendingTask> parts = List.of();
 
@@ -207,9 +210,11 @@ public final class PendingTask {
 
   /**
    * A task that may crash its node runs apart from other such tasks, while that idles no thread.
+   * Shipped code need not, because its workers usually have child JVMs.
    */
   WorkerWindows.Lane lane() {
-    boolean suspect = group != null && machine.mayHaveKilledNode() && group.hasUnsentTasks();
+    boolean suspect =
+        group != null && machine.mayHaveKilledNode() && group.hasUnsentTasks() && !task.isShipped();
     return new WorkerWindows.Lane(
         task.cost().blocking(), depth, suspect || machine.blame().diedOfHeap());
   }
@@ -263,6 +268,14 @@ public final class PendingTask {
     recalled = whole.recalled;
   }
 
+  /** Treats a task that was not submitted yet as lost if the one that it repeats was. */
+  public void inheritLoss(PendingTask ended) {
+    ended.parts().forEach(this::inheritLoss);
+    synchronized (ended) {
+      machine.blame().recordLossIf(ended.machine.blame().wasLost());
+    }
+  }
+
   /** Adds batches that were split off this one, and are cancelled with it. */
   void addParts(List<PendingTask> more) {
     parts = Stream.concat(parts.stream(), more.stream()).toList();
@@ -283,9 +296,8 @@ public final class PendingTask {
         : Objects.requireNonNullElse(task.origin(), Origin.NONE).withInputs(inputs.locate(node));
   }
 
-  /** Creates the request for an attempt that declares {@code memory} bytes. */
   synchronized Request.RunTask createRequest(
-      int attempt, Decision.Chosen chosen, @Nullable Origin origin, long memory, long nowNanos) {
+      int attempt, Decision.Chosen chosen, @Nullable Origin origin, long nowNanos) {
     Request.@Nullable Elements elements = batch == null ? null : batch.assignTo(attempt);
     return new Request.RunTask(
         new AttemptKey(id, attempt, chosen.node().incarnation()),
@@ -298,7 +310,7 @@ public final class PendingTask {
         elements,
         depth,
         origin,
-        memory);
+        task.cost().memoryBytes());
   }
 
   synchronized void chargeAttempt(
@@ -368,12 +380,10 @@ public final class PendingTask {
   }
 
   synchronized void recordProgress(AttemptKey key, double fraction, String note, NodeId node) {
-    machine.bodyStarted(key.number(), key.incarnation());
     if (fraction == 0 && note.isEmpty()) {
       // A report without progress only says that the body has started.
-      return;
-    }
-    if (note.equals(FailureKind.EXIT_NOTE)) {
+      machine.bodyStarted(key.number(), key.incarnation());
+    } else if (note.equals(FailureKind.EXIT_NOTE)) {
       machine.nodeExits(key.incarnation());
     } else {
       progress().publish(new Progress(fraction, note, node, key.number()));

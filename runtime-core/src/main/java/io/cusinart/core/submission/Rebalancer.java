@@ -132,7 +132,7 @@ final class Rebalancer {
     }
     long patienceNanos = entry.task.options().timeout().toNanos() / TIMEOUT_PARTS;
     return (entry.group != null && nowNanos - sent.sentNanos() >= patienceNanos)
-        || policy.hasIdleWorker(placer.requestFor(entry, placer.unwantedBy(entry)), entry.lane());
+        || policy.hasIdleWorker(placer.requestFor(entry, placer.suspectsOf(entry)), entry.lane());
   }
 
   private void report(HeldBacklog backlog) {

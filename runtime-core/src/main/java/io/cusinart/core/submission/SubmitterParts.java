@@ -28,7 +28,6 @@ final class SubmitterParts {
   final TaskSweeper sweeper;
   final AttemptResultHandler results;
   final TaskFactory factory;
-  final CrashHandler crashes;
   final PauseDetector pauses;
 
   SubmitterParts(
@@ -62,8 +61,6 @@ final class SubmitterParts {
     this.results = new AttemptResultHandler(dependencies, entries, driver, failures, waits, placer);
     var metrics = new TaskMetrics(registry, inFlight::tasks, placer.failures);
     this.factory = new TaskFactory(dependencies, metrics, environment);
-    this.crashes =
-        new CrashHandler(dependencies, entries.values(), driver, placer.crashes, environment);
   }
 
   /** Removes a task that has ended. Idempotent. */

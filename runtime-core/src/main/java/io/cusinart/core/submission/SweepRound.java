@@ -45,7 +45,7 @@ final class SweepRound {
       visitedNanos = nowNanos;
       parts.failures.sweep(entries, nowNanos);
       parts.results.retries.sweep(entries, nowNanos).forEach(submit);
-      parts.crashes.sweep(nowNanos).forEach(submit);
+      parts.placer.crashes.sweep(nowNanos);
       parts.sweeper.sweep(nowNanos);
     }
     dispatch.run();

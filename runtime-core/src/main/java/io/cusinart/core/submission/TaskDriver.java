@@ -212,7 +212,7 @@ final class TaskDriver {
       entry.timers.postponeHedge(nowNanos);
       return false;
     }
-    return placer.crashes.allowsHedge(entry) && withdrawHedge(entry, nowNanos);
+    return withdrawHedge(entry, nowNanos);
   }
 
   /** A worker that hangs can have more tasks than there are hedges, so these count as moves. */
@@ -369,7 +369,7 @@ final class TaskDriver {
     }
     Origin origin;
     try {
-      origin = placer.originFor(entry, chosen);
+      origin = placer.originFor(entry, attempt, chosen);
     } catch (RuntimeFailure.Invalid tooLarge) {
       applyEvent(entry, machine -> machine.inputFailed(tooLarge));
       return;
@@ -380,8 +380,7 @@ final class TaskDriver {
       redispatched.incrementAndGet();
     }
     entry.timers.attemptSent(hedges.lateAfterNanos(entry.task, chosen), now);
-    long memoryBytes = placer.crashes.memoryBytesOn(chosen.node().id(), entry);
-    route.send(entry.createRequest(attempt, chosen, origin, memoryBytes, now));
+    route.send(entry.createRequest(attempt, chosen, origin, now));
     recheckNode(entry, incarnation);
   }
 
@@ -447,6 +446,7 @@ final class TaskDriver {
     queue.requestDrain();
     entry.markEnded(stateOf(outcome), now);
     inspector.recordEnd(entry, outcome);
+    placer.crashes.taskEnded(entry, outcome);
     Receipt receipt = entry.receipt(now);
     HangReports.addPlace(entry, receipt);
     entry.sink.ended(outcome, result, receipt);

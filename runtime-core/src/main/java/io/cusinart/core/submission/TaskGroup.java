@@ -1,5 +1,6 @@
 package io.cusinart.core.submission;
 
+import io.cusinart.core.internal.placement.CrashEvidence;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +28,9 @@ public final class TaskGroup {
 
   /** Number of results that workers have read from the result store. */
   final AtomicLong reused = new AtomicLong();
+
+  /** Stays empty unless the tasks have the same computation. */
+  final CrashEvidence crashes = new CrashEvidence();
 
   private final Kind kind;
   private final AtomicLong receivedBytes = new AtomicLong();

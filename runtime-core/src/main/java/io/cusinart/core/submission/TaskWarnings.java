@@ -4,7 +4,6 @@ import io.cusinart.api.TaskId;
 import io.cusinart.api.internal.IsolatedComputation;
 import io.cusinart.core.internal.placement.AvoidedNode;
 import io.cusinart.core.internal.placement.SubmitterEnvironment;
-import io.cusinart.core.internal.placement.WorkerDeath;
 import io.cusinart.core.protocol.Reply;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -86,37 +85,11 @@ final class TaskWarnings {
     return "; it is " + input + place.line().map(line -> ", now at " + line).orElse("");
   }
 
-  void awaitsRestart(PendingTask entry, WorkerDeath death) {
-    boolean lost = !entry.machine.blame().deaths().isEmpty();
-    if (isFirst((lost ? "lost " : "confined ") + death.incarnation() + " " + entry.task.name())) {
+  void movesToChildren(EncodedTask task) {
+    if (isFirst("crashes " + task.name())) {
       log.warn(
-          "Node [{}] has {} while it had tasks of [{}]; {}; {}",
-          death.node(),
-          death.cause() == WorkerDeath.Cause.CRASHED ? "crashed" : "died",
-          nameOf(entry.task),
-          lost
-              ? "one of them may be the cause, so they wait for its restart before they are repeated"
-              : "an earlier input has crashed nodes, so all such tasks wait for the restart, and then use a minority of the workers",
-          IsolatedComputation.ADVICE);
-    }
-  }
-
-  void machineCrashes(EncodedTask task, WorkerDeath death) {
-    if (isFirst("machine " + death.node() + " " + task.name())) {
-      log.warn(
-          "Node [{}] keeps dying before it completes a task of [{}]; its tasks move at once; check the native libraries and the memory of its machine; {}",
-          death.node(),
+          "The tasks of [{}] may have crashed two JVMs, so the next ones run in child JVMs on the workers that have them; {}",
           nameOf(task),
-          IsolatedComputation.ADVICE);
-    }
-  }
-
-  void causedCrash(PendingTask entry, WorkerDeath death) {
-    if (isFirst("cause " + death.incarnation())) {
-      log.warn(
-          "An input of [{}] has probably crashed node [{}], and is not retried; its failure (NodesDied) names the input; {}",
-          nameOf(entry.task),
-          death.node(),
           IsolatedComputation.ADVICE);
     }
   }

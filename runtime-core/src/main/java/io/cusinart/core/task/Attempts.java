@@ -4,7 +4,6 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.Receipt.End;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.placement.WorkerDeath;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Attempts {
 
-  /** Ends a task whose reports of its start are always lost with its worker. */
-  private static final int MAX_UNCOUNTED_DEATHS = 8;
-
   private final List<Attempt> all = new ArrayList<>(1);
   private final PoisonTaskGuard poisonGuard = new PoisonTaskGuard();
   private NodeRefusals refusals = NodeRefusals.NONE;
@@ -33,9 +29,6 @@ final class Attempts {
   private Set<Long> unsuitable = Set.of();
 
   private int uncounted;
-
-  /** The attempts up to this number were sent before a supervised worker of the task died. */
-  private int sentBeforeDeath;
 
   /** The incarnations that began to leave in an orderly way before an attempt had a result. */
   private Set<Long> drained = Set.of();
@@ -209,65 +202,17 @@ final class Attempts {
     return true;
   }
 
-  /** Returns the outstanding attempt that may have caused a death. */
-  Optional<Attempt> findSuspect(WorkerDeath death) {
-    return outstanding().stream()
-        .filter(a ->
-            a.incarnation() == death.incarnation() && !poisonGuard.isExplained(a.incarnation()))
-        .findFirst();
-  }
-
-  /** Records a death. A retry that waited behind the task of another submitter does not count. */
-  void recordDeath(WorkerDeath death, Attempt attempt, boolean conclusive) {
-    sentBeforeDeath = sent;
-    if (!poisonGuard.workerDied(death, attempt, conclusive)
-        && poisonGuard.deaths().size() > 1
-        && poisonGuard.deaths().size() <= MAX_UNCOUNTED_DEATHS) {
-      uncounted++;
-    }
-  }
-
-  /** Returns, once, the attempts that were running elsewhere when a worker of the task crashed. */
-  List<Attempt> takeRisky() {
-    int last = sentBeforeDeath;
-    if (last == 0
-        || poisonGuard.deaths().stream()
-            .noneMatch(each -> each.cause() == WorkerDeath.Cause.CRASHED)) {
-      return List.of();
-    }
-    sentBeforeDeath = 0;
-    return open().stream().filter(a -> a.number() <= last).toList();
-  }
-
-  /** Continues the numbering too, because a worker does not report the start of a first attempt. */
-  void inheritDeaths(Attempts earlier) {
-    poisonGuard.inheritDeaths(earlier.poisonGuard);
-    sent = poisonGuard.deaths().isEmpty() ? sent : earlier.sent;
-  }
-
-  /** Takes over the history of a batch, whose replies will not reach this task. */
-  void inheritAttempts(Attempts batch) {
-    inheritDeaths(batch);
-    batch.all.forEach(a -> all.add(a.outstanding() ? a.ended(End.LOST, 0, 0) : a));
+  /** Takes over the history of a batch, in which outstanding attempts stay so. */
+  void copy(Attempts batch) {
+    poisonGuard.copy(batch.poisonGuard);
+    all.addAll(batch.all);
     sent = batch.sent;
     drained = batch.drained;
     exited = batch.exited;
     uncounted = batch.uncounted;
     unsuitable = batch.unsuitable;
     startedSomewhere = true;
-  }
-
-  /** Takes over the history of a batch, in which outstanding attempts stay so. */
-  void copy(Attempts batch) {
-    inheritAttempts(batch);
-    poisonGuard.copy(batch.poisonGuard);
-    batch.all.forEach(this::replace);
     missing = batch.missing;
-  }
-
-  /** Returns how many attempts are used up, without those that still run on trusted nodes. */
-  int countSpent() {
-    return Math.max(poisonGuard.deaths().size(), countUsed() - open().size());
   }
 
   /**

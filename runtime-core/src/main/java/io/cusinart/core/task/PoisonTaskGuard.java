@@ -3,32 +3,28 @@ package io.cusinart.core.task;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Receipt.End;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.placement.WorkerDeath;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The nodes that died while running a task and may have been killed by it. Not thread-safe.
  *
  * <p>Nodes that were leaving the cluster do not count, nor do nodes on which the task was only
- * queued. To distinguish these cases, nodes report the start of every attempt except the first.
- *
- * <p>A supervised worker returns, so tasks that were lost twice can be run there one at a time. Its
- * death therefore fails only the task that is singled out in this way.
+ * queued, or was repeated in a child JVM. To distinguish these cases, nodes report the start in
+ * their own JVM of every attempt except the first.
  */
 public final class PoisonTaskGuard {
 
   private final List<NodeId> nodes = new ArrayList<>(0);
   private Set<Long> leaving = Set.of();
   private Set<Integer> begun = Set.of();
-  private List<WorkerDeath> deaths = List.of();
   private long heapFilledOn;
   private boolean heapProven;
   private boolean diedOfHeap;
   private boolean convicted;
+  private boolean lost;
 
   /** Records that the body of an attempt has started. */
   void bodyStarted(int number) {
@@ -55,50 +51,23 @@ public final class PoisonTaskGuard {
     }
   }
 
-  /** Returns the deaths of the supervised workers that had the task. */
-  public List<WorkerDeath> deaths() {
-    return deaths.isEmpty()
-        ? deaths
-        : deaths.stream().filter(each -> each.cause() != WorkerDeath.Cause.REFUTED).toList();
-  }
-
-  void inheritDeaths(PoisonTaskGuard earlier) {
-    deaths = earlier.deaths();
-  }
-
   /** Takes over the evidence against a batch, except any proof, which concerns only one element. */
   void copy(PoisonTaskGuard batch) {
-    inheritDeaths(batch);
     nodes.addAll(batch.nodes);
     leaving = batch.leaving;
     begun = batch.begun;
     diedOfHeap = batch.diedOfHeap;
+    lost = batch.lost;
   }
 
-  /**
-   * Returns whether a node's end is explained: it was leaving, or has said what filled its heap.
-   */
-  boolean isExplained(long incarnation) {
-    return leaving.contains(incarnation) || (isHeapSuspectOn(incarnation) && heapProven);
+  /** Records, if the condition holds, that the task may have ended a worker. */
+  public void recordLossIf(boolean condition) {
+    lost |= condition;
   }
 
-  /**
-   * Records the death of the supervised worker of an attempt. Returns whether it may have started.
-   *
-   * @param conclusive whether no other input can be the cause, or it cannot be repeated
-   */
-  boolean workerDied(WorkerDeath death, Attempt attempt, boolean conclusive) {
-    boolean started = mayHaveKilled(attempt);
-    deaths = Stream.concat(deaths().stream(), Stream.of(death)).toList();
-    diedOfHeap |= isHeapSuspectOn(death.incarnation());
-    // The death must not count a second time when the node is suspected or removed.
-    nodeLeaving(death.incarnation());
-    if (started && deaths.size() >= TaskStateMachine.MAX_NODE_DEATHS) {
-      death.recordCause(WorkerDeath.Cause.CRASHED);
-      // After two deaths, the task has had the worker to itself as far as that is possible.
-      convicted |= conclusive || deaths.size() > TaskStateMachine.MAX_NODE_DEATHS;
-    }
-    return started;
+  /** Returns whether the task may have ended a worker, so that it is repeated in child JVMs. */
+  public boolean wasLost() {
+    return lost;
   }
 
   /** Records that a node's heap is filling up, and whether this task may be, or is, the cause. */
@@ -132,11 +101,9 @@ public final class PoisonTaskGuard {
 
   /** Returns the failure of a task that is not started again. */
   RuntimeFailure failure() {
-    List<NodeId> all =
-        Stream.concat(deaths().stream().map(WorkerDeath::node), nodes.stream()).toList();
     return diedOfHeap
-        ? RuntimeFailure.NodesDied.outOfMemory(all)
-        : new RuntimeFailure.NodesDied(all);
+        ? RuntimeFailure.NodesDied.outOfMemory(nodes)
+        : new RuntimeFailure.NodesDied(nodes);
   }
 
   /** Returns the nodes that the task may have killed. */
@@ -158,7 +125,7 @@ public final class PoisonTaskGuard {
     return nodes.size() + suspects;
   }
 
-  private boolean mayHaveKilled(Attempt attempt) {
+  boolean mayHaveKilled(Attempt attempt) {
     return !leaving.contains(attempt.incarnation())
         && (attempt.number() == 1 || begun.contains(attempt.number()));
   }

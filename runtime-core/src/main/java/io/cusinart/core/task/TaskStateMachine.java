@@ -6,7 +6,6 @@ import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.placement.WorkerDeath;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A hedge starts on a node that has not had the task, and only while exactly one attempt is
  *       outstanding and its node is trusted.
  *   <li>A task is not started again after {@value #MAX_NODE_DEATHS} nodes have died while running
- *       it, or seem to have died. {@link PoisonTaskGuard} has the exception for supervised workers.
+ *       it, or seem to have died.
  *   <li>The outcomes "cancelled" and "rejected" are used only if they are proved; otherwise the
  *       outcome is "unknown".
  * </ul>
@@ -189,41 +188,16 @@ public class TaskStateMachine {
     return !attempts.isEmpty() && blame().countPossibleDeaths(attempts.outstanding()) > 0;
   }
 
-  /** Returns whether the task was on a supervised worker whose death has no other explanation. */
-  public final boolean mayHaveCaused(WorkerDeath death) {
-    return !hasEnded() && attempts.findSuspect(death).isPresent();
+  /** Returns whether an outstanding attempt may have caused the death of this node. */
+  public final boolean mayHaveKilled(long incarnation) {
+    return !hasEnded()
+        && attempts.outstanding().stream()
+            .anyMatch(each -> each.incarnation() == incarnation && blame().mayHaveKilled(each));
   }
 
-  /**
-   * Records such a death, before the node is suspected or gone. Returns whether the task is blamed.
-   *
-   * @param alone whether the worker had no other input of this submitter
-   */
-  public final boolean workerDied(WorkerDeath death, boolean alone) {
-    attempts
-        .findSuspect(death)
-        .ifPresent(a -> attempts.recordDeath(death, a, alone || !mayStart()));
-    return blame().isConvicted();
-  }
-
-  /** Returns, once, the hedges that should be revoked before they crash a second worker. */
-  public final List<Attempt> takeRiskyAttempts() {
-    return mayStart() ? attempts.takeRisky() : List.of();
-  }
-
-  /** Returns whether no attempt may follow the running one, or the next one if none runs. */
-  public final boolean isAtLastAttempt() {
-    return attempts.countSpent() + 1 >= maxAttempts();
-  }
-
-  /** Takes over the deaths of an earlier submission. Must be called before the first attempt. */
-  public final void inheritDeaths(TaskStateMachine earlier) {
-    attempts.inheritDeaths(earlier.attempts);
-  }
-
-  /** Takes over the attempts and deaths of the batch from which this task is split off. */
-  public final void inheritAttempts(TaskStateMachine batch) {
-    attempts.inheritAttempts(batch.attempts);
+  /** Returns whether the delivery allows more than one start. */
+  public final boolean isRepeatable() {
+    return maxAttempts() > 1;
   }
 
   /** Takes over the attempts of a batch, and leaves it to the caller to end the open ones. */
@@ -344,6 +318,7 @@ public class TaskStateMachine {
   /** Handles a node that leaves because code has called {@code System.exit}. */
   public final void nodeExits(long incarnation) {
     attempts.recordExit(incarnation);
+    blame().recordLossIf(true);
   }
 
   /** Handles the suspicion of a node, which may come back. */

@@ -36,6 +36,14 @@ public interface ChildJvms {
     /** Releases the slot of the attempt for a wait, or takes it back. Called by its thread. */
     void setWaiting(boolean waiting);
 
+    /**
+     * Is called while the task waits for a child.
+     *
+     * @param changing whether one is about to become available or to free its memory
+     * @throws RuntimeFailure if the task must not wait any longer
+     */
+    default void checkWait(boolean changing) {}
+
     /** Records that a child has taken the task. */
     void onStarted(Place child);
 
@@ -45,6 +53,9 @@ public interface ChildJvms {
     /** Handles the child's report of where the task is. */
     default void onLocated(Reply.Located place) {}
   }
+
+  /** Tests if the worker has a user's plugin, whose objects and static fields a child lacks. */
+  boolean hasUserPlugins();
 
   /**
    * Runs a single task in a child JVM, and returns its last reply. Blocks until the task has ended

@@ -37,6 +37,12 @@ public enum FailureKind {
     return detail.contains(STUCK_TEXT) ? STUCK : REFUSED;
   }
 
+  /** Tests if a reply with this class of exception stands for the end of a child JVM. */
+  public static boolean isEndOfChild(String exception) {
+    return exception.equals(VirtualMachineError.class.getName())
+        || exception.equals(OutOfMemoryError.class.getName());
+  }
+
   /** Returns the delay that a reply states for a {@link #NODE_FAULT}. */
   public static long encodeNodeFault() {
     return NODE_FAULT_NANOS;

@@ -3,6 +3,9 @@ package io.cusinart.core.internal.restarts;
 /** The process of a worker that a supervisor starts again. Implementations are thread-safe. */
 public interface SupervisedProcess {
 
+  /** The system property of a process that a supervisor restarts. Its value has no meaning. */
+  String PROPERTY = "io.cusinart.supervised";
+
   /** The restarts that need no operator. */
   enum Automation {
     NEVER,

@@ -1,0 +1,133 @@
+package io.cusinart.core.submission;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.context.IsolationHeaders;
+import io.cusinart.core.internal.context.IsolationHeaders.Suspected;
+import io.cusinart.core.internal.placement.CrashEvidence;
+import io.cusinart.core.internal.placement.FailureKind;
+import io.cusinart.core.internal.placement.FailureStreaks;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
+import io.cusinart.core.protocol.Origin;
+import io.cusinart.core.task.TaskOutcome;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which attempts a worker should run in a child JVM: those of a task that was lost with a
+ * worker, and all of a job or computation against which there is {@link CrashEvidence}.
+ * Thread-safe. Methods that take a task need its lock.
+ */
+final class CrashTracker {
+  /** A job keeps its evidence until it ends, and a computation for this long after the latest. */
+  private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private record Remembered(CrashEvidence evidence, long nanos) {}
+
+  private final Map<String, Remembered> computations = new ConcurrentHashMap<>();
+  private final ClusterViewBuilder views;
+  private final FailureStreaks streaks;
+  private final TaskWarnings warnings;
+
+  CrashTracker(ClusterViewBuilder views, FailureStreaks streaks, SubmitterEnvironment environment) {
+    this.views = views;
+    this.streaks = streaks;
+    this.warnings = new TaskWarnings(views, environment);
+  }
+
+  /** Keeps what the previous incarnation of this submitter has learned. */
+  void continueAfter(CrashTracker previous) {
+    computations.putAll(previous.computations);
+  }
+
+  /** Returns the origin of the task's next attempt, with a mark if that belongs in a child JVM. */
+  @Nullable Origin mark(PendingTask entry, int attempt, @Nullable Origin origin, long incarnation) {
+    boolean repeatable = entry.machine.isRepeatable();
+    boolean crashing = isCrashing(entry);
+    entry.machine.blame().recordLossIf(attempt > 1 && entry.machine.mayHaveKilledNode());
+    boolean suspected = crashing || (repeatable && entry.machine.blame().wasLost());
+    // A broadcast is meant for the workers themselves. Release 14 would pass the mark on to nested
+    // tasks.
+    if (!suspected || entry.immediate || views.isOfRelease14(incarnation)) {
+      return origin;
+    }
+    if (crashing) {
+      warnings.movesToChildren(entry.task);
+    }
+    Suspected reason = !repeatable ? Suspected.ONCE : crashing ? Suspected.ALL : Suspected.LOST;
+    Origin base = requireNonNullElse(origin, Origin.NONE);
+    entry.sentAsSuspect = IsolationHeaders.maySuspect(base.headers());
+    return entry.sentAsSuspect ? base.withHeaders(reason.addTo(base.headers())) : origin;
+  }
+
+  private boolean isCrashing(PendingTask entry) {
+    if (entry.group != null && entry.group.crashes.isSufficient()) {
+      return true;
+    }
+    Remembered known = computations.isEmpty() ? null : computations.get(entry.task.name());
+    return known != null && known.evidence().isSufficient();
+  }
+
+  private CrashEvidence evidenceOfComputation(PendingTask entry) {
+    long now = streaks.nowNanos();
+    return computations
+        .merge(
+            entry.task.name(),
+            new Remembered(new CrashEvidence(), now),
+            (earlier, _) -> new Remembered(earlier.evidence(), now))
+        .evidence();
+  }
+
+  /** Deaths count for each job, so that two jobs may each lose a worker to a kill. */
+  private CrashEvidence evidenceOf(PendingTask entry) {
+    TaskGroup job = entry.group;
+    return job != null && job.isMap() ? job.crashes : evidenceOfComputation(entry);
+  }
+
+  /** Records the end of a worker's process, before that node is suspected or gone. */
+  void workerDied(PendingTask entry, long incarnation) {
+    if (entry.machine.mayHaveKilled(incarnation)) {
+      entry.machine.blame().recordLossIf(true);
+      evidenceOf(entry).recordLoss(incarnation, entry.id);
+    }
+  }
+
+  /**
+   * Records the failure of a task or element, and returns its delay. An input that has crashed a
+   * child JVM is tried on another worker, unless it has ended a JVM before and this worker has
+   * completed other inputs. That tells a bad input from a machine with a broken library.
+   */
+  long inputFailed(PendingTask entry, long incarnation, String exception, long delayNanos) {
+    if (!entry.sentAsSuspect || !FailureKind.isEndOfChild(exception)) {
+      return delayNanos;
+    }
+    recordCrash(entry);
+    boolean proven =
+        entry.machine.startedOrLost() > 1 && streaks.hasSucceeded(entry.task.name(), incarnation);
+    return proven || delayNanos > 0 || exception.equals(OutOfMemoryError.class.getName())
+        ? delayNanos
+        : FailureKind.encodeNodeFault();
+  }
+
+  private void recordCrash(PendingTask entry) {
+    evidenceOf(entry).recordCrash();
+    evidenceOfComputation(entry).recordCrash();
+  }
+
+  void taskEnded(PendingTask entry, TaskOutcome outcome) {
+    if (outcome instanceof TaskOutcome.Failed(RuntimeFailure.NodesDied _)
+        && entry.machine.mayHaveKilledNode()) {
+      recordCrash(entry);
+    } else if (entry.machine.blame().wasLost() && !(outcome instanceof TaskOutcome.Unknown)) {
+      evidenceOf(entry).recordOutcome(entry.id);
+    }
+  }
+
+  /** Forgets the computations without recent evidence. */
+  void sweep(long nowNanos) {
+    computations.values().removeIf(each -> nowNanos - each.nanos() >= MEMORY_NANOS);
+  }
+}
