@@ -1,5 +1,6 @@
 package io.cusinart.benchmarks.placement;
 
+import io.cusinart.core.internal.placement.FailureKind;
 import static io.cusinart.benchmarks.placement.EventClock.MILLI;
 
 import io.cusinart.api.Priority;
@@ -151,8 +152,18 @@ final class ModelAttempt implements PoolRules.Task {
   }
 
   private void runBody(long nanos, JobPlan.End end) {
+    long waitNanos = inChild ? worker.takeChild() : 0;
+    if (inChild && position == 0 && task.key().number() > 1) {
+      clock.after(
+          waitNanos,
+          () -> {
+            if (isRunning()) {
+              link.reply(new Reply.Reported(task.key(), 0, FailureKind.CHILD_NOTE));
+            }
+          });
+    }
     clock.after(
-        Math.max(nanos, MIN_RUN_NANOS) + (inChild ? worker.takeChild() : 0),
+        Math.max(nanos, MIN_RUN_NANOS) + waitNanos,
         () -> {
           if (isRunning() && end == JobPlan.End.CRASHES && !inChild) {
             worker.cluster.crash(worker);

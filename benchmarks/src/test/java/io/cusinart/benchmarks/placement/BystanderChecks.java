@@ -41,7 +41,8 @@ final class BystanderChecks {
             .anyMatch(
                 each -> each.outcome == null && !each.job.isCancelled() && each.sent.isEmpty());
     for (ModelWorker worker : cluster.liveWorkers()) {
-      if (!waits || !worker.hasIdleThread()) {
+      boolean broken = worker.plan.has(WorkerPlan.Kind.CRASHING, cluster.clock.nanoTime());
+      if (!waits || broken || !worker.hasIdleThread()) {
         idleNanos.remove(worker.incarnation);
       } else if (idleNanos.merge(worker.incarnation, INTERVAL_NANOS, Long::sum) == MAX_IDLE_NANOS) {
         found.add(

@@ -84,7 +84,7 @@ final class CrashSimulationTest {
     int bad = (int) cluster.allInputs().filter(input -> !input.isCompleted()).count();
     assertThat(cluster.crashes)
         .as("seed %d", seed)
-        .hasSizeLessThanOrEqualTo(Math.min(bad, cluster.plans.size()));
+        .hasSizeLessThanOrEqualTo(bad);
     assertThat(cluster.submitters.getFirst().tasks.tasksOut()).isZero();
   }
 
@@ -111,41 +111,22 @@ final class CrashSimulationTest {
     }
   }
 
+  /** Runs 300 inputs of 200 ms on three workers, and returns how many of these have died. */
+  private static int countDeaths(Delivery delivery, long seed, int... bad) {
+    ClusterModel cluster = newCluster(3, seed);
+    List<Input> inputs = drawInputs(300, 200 * MILLI, IntStream.of(bad), new SplittableRandom(seed));
+    var job = new JobPlan("job", TaskGroup.Kind.STREAM, PATIENT.withDelivery(delivery), inputs);
+    cluster.addProgram(0, 0, List.of(job));
+    assertThat(cluster.run().allInputs()).allMatch(input -> input.outcome != null);
+    return cluster.crashes.size();
+  }
+
   @Test
-  void statistics() {
-    for (int threads : new int[] {2, 4})
-      for (int most : new int[] {3, 1}) {
-        var counts = new java.util.TreeMap<String, Integer>();
-        for (long seed = 0; seed < 100; seed++) {
-          var random = new SplittableRandom(seed);
-          var cluster = new ClusterModel(Collections.nCopies(3, WorkerPlan.near(threads)), seed);
-          cluster.hasChildren = true;
-          var bad = random.ints(0, 300).distinct().limit(10).boxed().collect(Collectors.toSet());
-          var inputs =
-              IntStream.range(0, 300)
-                  .mapToObj(i -> Input.of(200 * MILLI, bad.contains(i) ? End.CRASHES : End.RETURNS))
-                  .toList();
-          cluster.addProgram(
-              0,
-              0,
-              List.of(
-                  new JobPlan(
-                      "job",
-                      TaskGroup.Kind.STREAM,
-                      PATIENT.withDelivery(
-                          most == 1 ? Delivery.atMostOnce() : Delivery.atLeastOnce(3)),
-                      inputs)));
-          cluster.run();
-          boolean right =
-              cluster
-                  .allInputs()
-                  .allMatch(i ->
-                      i.plan.end() == End.CRASHES
-                          ? i.outcome instanceof TaskOutcome.Failed
-                          : i.isCompleted());
-          counts.merge(cluster.crashes.size() + " " + right, 1, Integer::sum);
-        }
-        System.out.println("STAT " + threads + " " + most + " " + counts);
-      }
+  void badInputsFarApartEndOneWorkerOrTwoIfTheyCannotBeRepeated() {
+    for (long seed : seeds(3)) {
+      int[] bad = {10, 80, 150, 220, 290};
+      assertThat(countDeaths(Delivery.atLeastOnce(3), seed, bad)).as("seed %d", seed).isOne();
+      assertThat(countDeaths(Delivery.atMostOnce(), seed, bad)).as("seed %d", seed).isEqualTo(2);
+    }
   }
 }

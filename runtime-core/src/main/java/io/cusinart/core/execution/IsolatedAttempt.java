@@ -1,5 +1,6 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
@@ -97,6 +98,9 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   public void onStarted(Place child) {
     if (place == null) {
       attempt.restartClock();
+      if (suspect != null && attempt.attempt() > 1) {
+        attempt.replies.reportStart(new Reply.Reported(task.key(), 0, FailureKind.CHILD_NOTE));
+      }
     }
     place = child;
   }

@@ -153,9 +153,10 @@ final class AttemptPlacer {
    * the scheduler is asked again, so that a task is rejected only if no other node is left. So is a
    * node whose route is still being opened, but the task then waits instead.
    *
-   * @param avoid incarnations that are used only if there is no other
+   * @param tried incarnations that are used only if there is no other
    */
-  Result findNode(PendingTask entry, Set<Long> avoid, LateBinding.Position position) {
+  Result findNode(PendingTask entry, Set<Long> tried, LateBinding.Position position) {
+    Set<Long> avoid = entry.sentAsSuspect || entry.machine.blame().wasLost() ? widen(entry, tried) : tried;
     Set<Long> excluded = avoid;
     boolean opening = false;
     while (true) {
@@ -198,6 +199,12 @@ final class AttemptPlacer {
         }
       }
     }
+  }
+
+  private Set<Long> widen(PendingTask entry, Set<Long> tried) {
+    ClusterView view = dependencies.views().view();
+    return crashes.avoidedBy(
+        entry, tried, LateBinding.eligible(view, requestFor(entry, tried), environment.random()));
   }
 
   private LateBinding.Demand demandOf(

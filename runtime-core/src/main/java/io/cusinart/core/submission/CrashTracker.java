@@ -1,6 +1,15 @@
 package io.cusinart.core.submission;
 
+import java.util.function.Predicate;
+import java.util.Set;
+import java.util.List;
+import java.util.HashSet;
+import io.cusinart.core.scheduling.NodeView;
+import io.cusinart.api.Receipt;
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeId;
 import static java.util.Objects.requireNonNullElse;
+import static java.util.function.Predicate.not;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.context.IsolationHeaders;
@@ -63,6 +72,27 @@ final class CrashTracker {
     return entry.sentAsSuspect ? base.withHeaders(reason.addTo(base.headers())) : origin;
   }
 
+  /**
+   * Returns the workers that a lost task or one that has ended a child avoids, since a machine with
+   * a broken library crashes again after its restart. After two attempts, it also avoids those that
+   * have completed no task of its computation. At least one eligible worker remains.
+   */
+  Set<Long> avoidedBy(PendingTask entry, Set<Long> avoid, List<NodeView> eligible) {
+    List<NodeId> tried = entry.machine.receipt().stream().map(Receipt.Attempt::node).toList();
+    List<NodeInfo> all = eligible.stream().map(NodeView::info).toList();
+    List<NodeInfo> best = prefer(all, each -> !tried.contains(each.id()));
+    if (entry.machine.startedOrLost() > 1) {
+      best = prefer(best, each -> streaks.hasSucceeded(entry.task.name(), each.incarnation()));
+    }
+    var avoided = new HashSet<>(avoid);
+    all.stream().filter(not(best::contains)).forEach(each -> avoided.add(each.incarnation()));
+    return avoided;
+  }
+
+  private static List<NodeInfo> prefer(List<NodeInfo> nodes, Predicate<NodeInfo> test) {
+    return nodes.stream().anyMatch(test) ? nodes.stream().filter(test).toList() : nodes;
+  }
+
   private boolean isCrashing(PendingTask entry) {
     if (entry.group != null && entry.group.crashes.isSufficient()) {
       return true;
@@ -89,7 +119,7 @@ final class CrashTracker {
 
   /** Records the end of a worker's process, before that node is suspected or gone. */
   void workerDied(PendingTask entry, long incarnation) {
-    if (entry.machine.mayHaveKilled(incarnation)) {
+    if (entry.machine.workerDied(incarnation)) {
       entry.machine.blame().recordLossIf(true);
       evidenceOf(entry).recordLoss(incarnation, entry.id);
     }

@@ -10,7 +10,6 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.internal.handles.InputGate;
-import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
@@ -380,12 +379,7 @@ public final class PendingTask {
   }
 
   synchronized void recordProgress(AttemptKey key, double fraction, String note, NodeId node) {
-    if (fraction == 0 && note.isEmpty()) {
-      // A report without progress only says that the body has started.
-      machine.bodyStarted(key.number(), key.incarnation());
-    } else if (note.equals(FailureKind.EXIT_NOTE)) {
-      machine.nodeExits(key.incarnation());
-    } else {
+    if (fraction > 0 || !machine.noteReported(key.number(), key.incarnation(), note)) {
       progress().publish(new Progress(fraction, note, node, key.number()));
     }
   }

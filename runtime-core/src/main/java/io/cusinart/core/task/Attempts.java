@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Attempts {
 
+  /** Ends a task whose reports of its start are always lost with its worker. */
+  private static final int MAX_UNCOUNTED = 8;
+
   private final List<Attempt> all = new ArrayList<>(1);
   private final PoisonTaskGuard poisonGuard = new PoisonTaskGuard();
   private NodeRefusals refusals = NodeRefusals.NONE;
@@ -35,6 +38,9 @@ final class Attempts {
 
   /** The incarnations among them that leave because code has called {@code System.exit}. */
   private Set<Long> exited = Set.of();
+
+  /** The numbers of the retries that have started in a child JVM. */
+  private Set<Integer> inChildren = Set.of();
 
   private int sent;
   private int failures;
@@ -160,6 +166,25 @@ final class Attempts {
     }
   }
 
+  void recordStartInChild(int number) {
+    inChildren = new HashSet<>(inChildren);
+    inChildren.add(number);
+  }
+
+  /** A retry does not count if it was only queued on a trusted worker whose process has ended. */
+  void recordDeath(long incarnation) {
+    for (Attempt attempt : open()) {
+      if (attempt.incarnation() == incarnation
+          && startedOrLost() > 1
+          && uncounted < MAX_UNCOUNTED
+          && !drained.contains(incarnation)
+          && !poisonGuard.mayHaveKilled(attempt)
+          && !inChildren.contains(attempt.number())) {
+        uncounted++;
+      }
+    }
+  }
+
   /** Marks the open attempts on a node as suspected; returns whether there were any. */
   boolean suspectAll(long incarnation) {
     return !poisonGuard.isHeapSuspectOn(incarnation)
@@ -209,6 +234,7 @@ final class Attempts {
     sent = batch.sent;
     drained = batch.drained;
     exited = batch.exited;
+    inChildren = batch.inChildren;
     uncounted = batch.uncounted;
     unsuitable = batch.unsuitable;
     startedSomewhere = true;

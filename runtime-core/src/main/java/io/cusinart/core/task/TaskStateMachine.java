@@ -1,5 +1,6 @@
 package io.cusinart.core.task;
 
+import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.api.Delivery;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
@@ -188,8 +189,9 @@ public class TaskStateMachine {
     return !attempts.isEmpty() && blame().countPossibleDeaths(attempts.outstanding()) > 0;
   }
 
-  /** Returns whether an outstanding attempt may have caused the death of this node. */
-  public final boolean mayHaveKilled(long incarnation) {
+  /** Handles the end of a worker's process. Returns whether an attempt may have caused it. */
+  public final boolean workerDied(long incarnation) {
+    attempts.recordDeath(incarnation);
     return !hasEnded()
         && attempts.outstanding().stream()
             .anyMatch(each -> each.incarnation() == incarnation && blame().mayHaveKilled(each));
@@ -313,6 +315,19 @@ public class TaskStateMachine {
   /** Handles the start of a body, which nodes report for every attempt but the first. */
   public final void bodyStarted(int number, long incarnation) {
     attempts.recordBodyStarted(number, incarnation);
+  }
+
+  /** Handles a report without progress. Returns false if its note is the task's own. */
+  public final boolean noteReported(int number, long incarnation, String note) {
+    switch (note) {
+      case "" -> bodyStarted(number, incarnation);
+      case FailureKind.CHILD_NOTE -> attempts.recordStartInChild(number);
+      case FailureKind.EXIT_NOTE -> nodeExits(incarnation);
+      default -> {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Handles a node that leaves because code has called {@code System.exit}. */

@@ -19,6 +19,9 @@ public enum FailureKind {
   /** The note of the progress report by which a node says that code has called for its exit. */
   public static final String EXIT_NOTE = "System.exit was called on its node";
 
+  /** The note by which a worker reports that a child JVM starts a repeated attempt. */
+  public static final String CHILD_NOTE = "started in a child JVM";
+
   /** The delay that marks a fault of the node. */
   private static final long NODE_FAULT_NANOS = 2;
 
