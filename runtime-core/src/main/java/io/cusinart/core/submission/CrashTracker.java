@@ -37,6 +37,7 @@ final class CrashTracker {
   private record Remembered(CrashEvidence evidence, long nanos) {}
 
   private final Map<String, Remembered> computations = new ConcurrentHashMap<>();
+  private final Map<NodeId, Long> deathNanos = new ConcurrentHashMap<>();
   private final ClusterViewBuilder views;
   private final FailureStreaks streaks;
   private final TaskWarnings warnings;
@@ -75,7 +76,7 @@ final class CrashTracker {
   /**
    * Returns the workers that a lost task or one that has ended a child avoids, since a machine with
    * a broken library crashes again after its restart. After two attempts, it also avoids those that
-   * have completed no task of its computation. At least one eligible worker remains.
+   * have completed no task of its computation, or have died lately. At least one eligible worker remains.
    */
   Set<Long> avoidedBy(PendingTask entry, Set<Long> avoid, List<NodeView> eligible) {
     List<NodeId> tried = entry.machine.receipt().stream().map(Receipt.Attempt::node).toList();
@@ -83,6 +84,7 @@ final class CrashTracker {
     List<NodeInfo> best = prefer(all, each -> !tried.contains(each.id()));
     if (entry.machine.startedOrLost() > 1) {
       best = prefer(best, each -> streaks.hasSucceeded(entry.task.name(), each.incarnation()));
+      best = prefer(best, each -> !deathNanos.containsKey(each.id()));
     }
     var avoided = new HashSet<>(avoid);
     all.stream().filter(not(best::contains)).forEach(each -> avoided.add(each.incarnation()));
@@ -122,6 +124,9 @@ final class CrashTracker {
     if (entry.machine.workerDied(incarnation)) {
       entry.machine.blame().recordLossIf(true);
       evidenceOf(entry).recordLoss(incarnation, entry.id);
+      entry.machine.outstanding().stream()
+          .filter(each -> each.incarnation() == incarnation)
+          .forEach(each -> deathNanos.put(each.node(), streaks.nowNanos()));
     }
   }
 
@@ -156,8 +161,9 @@ final class CrashTracker {
     }
   }
 
-  /** Forgets the computations without recent evidence. */
+  /** Forgets old deaths, and the computations without recent evidence. */
   void sweep(long nowNanos) {
     computations.values().removeIf(each -> nowNanos - each.nanos() >= MEMORY_NANOS);
+    deathNanos.values().removeIf(each -> nowNanos - each >= MEMORY_NANOS);
   }
 }
