@@ -96,7 +96,7 @@ final class HarmfulProgramsIT {
           int completed = 0;
           for (var each : cluster.engine().stream(work, IntStream.range(0, 100).boxed().toList(), options).toList()) {
             if (each.outcome() instanceof Outcome.Completed) completed++;
-            else IO.println("failed: " + each.outcome());
+            else IO.println("failed: input " + each.input() + ": " + each.outcome());
           }
           IO.println(completed + " completed");
         }
@@ -248,16 +248,16 @@ final class HarmfulProgramsIT {
     long startNanos = System.nanoTime();
     String output = cusinart("submit Harm.java crash").awaitExit(0);
     System.out.print(output);
-    assertThat(output).contains("99 completed").containsPattern("failed: .*input.*57");
+    assertThat(output).contains("99 completed").containsPattern("failed: input 57: .*the child JVM");
     patiently().until(this::isAtFullStrength);
-    // The input crashes two workers, so at least one worker keeps its task.
+    // The input crashes one worker, so the others keep their tasks.
     List<NodeStatus> after = nodes();
     List<String> spared =
         IntStream.range(0, before.size())
             .filter(i -> after.get(i).restarts() == before.get(i).restarts())
             .mapToObj(i -> "completed on " + after.get(i).name())
             .toList();
-    assertThat(spared).isNotEmpty();
+    assertThat(spared).hasSize(2);
     assertThat(endBystander(bystander)).contains(spared);
     return startNanos;
   }
