@@ -33,7 +33,8 @@ final class CrashingInputsIT {
 
   private String copy(String name) throws IOException {
     try (InputStream source = CrashingInputsIT.class.getResourceAsStream("/isolation/" + name)) {
-      return "" + Files.write(directory.resolve(name), Objects.requireNonNull(source).readAllBytes());
+      return ""
+          + Files.write(directory.resolve(name), Objects.requireNonNull(source).readAllBytes());
     }
   }
 
@@ -42,7 +43,11 @@ final class CrashingInputsIT {
     Path program = directory.resolve("Crashes.java");
     String indexes = bad.stream().map(String::valueOf).collect(Collectors.joining(","));
     return programs.start(
-        "submit", Files.exists(program) ? "" + program : copy("Crashes.java"), kind, "" + directory, indexes);
+        "submit",
+        Files.exists(program) ? "" + program : copy("Crashes.java"),
+        kind,
+        "" + directory,
+        indexes);
   }
 
   private UpProcess startWithStores() throws IOException {
@@ -51,7 +56,9 @@ final class CrashingInputsIT {
   }
 
   private static List<String> linesAtEnd(JavaProcess program) {
-    assertThat(program.awaitExit(UpProcess.TIMEOUT.multipliedBy(2))).as("%s", program.lines()).isZero();
+    assertThat(program.awaitExit(UpProcess.TIMEOUT.multipliedBy(2)))
+        .as("%s", program.lines())
+        .isZero();
     program.lines().stream().filter(line -> !line.equals("right")).forEach(System.out::println);
     return program.lines();
   }
@@ -64,8 +71,9 @@ final class CrashingInputsIT {
   private static void awaitRecovery(UpProcess up, int restarts) {
     Awaitility.await()
         .atMost(UpProcess.TIMEOUT)
-        .until(() -> countRestarts(up) >= restarts
-            && up.nodes().stream().allMatch(each -> each.state() == NodeStatus.State.UP));
+        .until(() ->
+            countRestarts(up) >= restarts
+                && up.nodes().stream().allMatch(each -> each.state() == NodeStatus.State.UP));
     up.awaitOutput("status", "3 of 3 workers");
   }
 
@@ -112,7 +120,8 @@ final class CrashingInputsIT {
       List<String> lines = linesAtEnd(job);
       Files.createFile(directory.resolve("end"));
 
-      assertThat(linesAtEnd(neighbour)).anyMatch(line -> line.matches("written: [1-9]\\d*, failed: 0 .*"));
+      assertThat(linesAtEnd(neighbour))
+          .anyMatch(line -> line.matches("written: [1-9]\\d*, failed: 0 .*"));
       // An at-most-once input that has ended a worker has an unknown outcome.
       assertNamed(lines, deaths == 1 ? bad : bad.subList(deaths, bad.size()));
       assertThat(lines).doesNotContain("wrong");
@@ -137,7 +146,9 @@ final class CrashingInputsIT {
   @Test
   void correctProgramsSurviveAKillAndOnlyTheirLostInputsRunInChildren() throws IOException {
     try (var up = new UpProcess(directory, 3, TWO_THREADS, "--lib", copy("Library.java"))) {
-      assertThat(runWithKill(up, "per-worker")).anyMatch(line -> line.matches("per-worker: .again in child, (again in worker, )?in worker."));
+      assertThat(runWithKill(up, "per-worker"))
+          .anyMatch(
+              line -> line.matches("per-worker: .again in child, (again in worker, )?in worker."));
       assertThat(runWithKill(up, "object")).contains("object: [again in worker, in worker]");
       assertThat(runWithKill(up, "dataset")).contains("dataset: [0=1498500, 1=1499500, 2=1500500]");
       assertThat(runWithKill(up, "once")).contains("once: [Unknown, in worker]");

@@ -248,7 +248,9 @@ final class HarmfulProgramsIT {
     long startNanos = System.nanoTime();
     String output = cusinart("submit Harm.java crash").awaitExit(0);
     System.out.print(output);
-    assertThat(output).contains("99 completed").containsPattern("failed: input 57: .*the child JVM");
+    assertThat(output)
+        .contains("99 completed")
+        .containsPattern("failed: input 57: .*the child JVM");
     patiently().until(this::isAtFullStrength);
     // The input crashes one worker, so the others keep their tasks.
     List<NodeStatus> after = nodes();

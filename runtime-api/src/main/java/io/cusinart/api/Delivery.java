@@ -23,8 +23,8 @@ public sealed interface Delivery {
    *
    * <p>A task that was running on two nodes when they died is not sent to a third, even if attempts
    * are left: it ends as {@link Outcome.Failed} with {@link RuntimeFailure.NodesDied}. Nodes that
-   * leave the cluster in an orderly way do not count, nor do those that ran the task in a child JVM,
-   * which the workers of the {@code cusinart} command use for a task that was lost.
+   * leave the cluster in an orderly way do not count, nor do those that ran the task in a child
+   * JVM, which the workers of the {@code cusinart} command use for a task that was lost.
    *
    * @param attempts maximum number of starts, 1 to 100, including hedges and retries after
    *     failures; if it is above 1, a start is not counted if its worker is drained or restarted

@@ -1,10 +1,10 @@
 package io.cusinart.benchmarks.placement;
 
-import io.cusinart.core.internal.placement.FailureKind;
 import static io.cusinart.benchmarks.placement.EventClock.MILLI;
 
 import io.cusinart.api.Priority;
 import io.cusinart.core.internal.context.IsolationHeaders;
+import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.internal.placement.PoolRules;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;

@@ -82,9 +82,7 @@ final class CrashSimulationTest {
         .as("seed %d", seed)
         .isEmpty();
     int bad = (int) cluster.allInputs().filter(input -> !input.isCompleted()).count();
-    assertThat(cluster.crashes)
-        .as("seed %d", seed)
-        .hasSizeLessThanOrEqualTo(bad);
+    assertThat(cluster.crashes).as("seed %d", seed).hasSizeLessThanOrEqualTo(bad);
     assertThat(cluster.submitters.getFirst().tasks.tasksOut()).isZero();
   }
 
@@ -114,7 +112,8 @@ final class CrashSimulationTest {
   /** Runs 300 inputs of up to 2 s on three workers, and returns how many of these have died. */
   private static int countDeaths(Delivery delivery, long seed, int... bad) {
     ClusterModel cluster = newCluster(3, seed);
-    List<Input> inputs = drawInputs(300, 2_000 * MILLI, IntStream.of(bad), new SplittableRandom(seed));
+    List<Input> inputs =
+        drawInputs(300, 2_000 * MILLI, IntStream.of(bad), new SplittableRandom(seed));
     var job = new JobPlan("job", TaskGroup.Kind.STREAM, PATIENT.withDelivery(delivery), inputs);
     cluster.addProgram(0, 0, List.of(job));
     assertThat(cluster.run().allInputs()).allMatch(input -> input.outcome != null);

@@ -1,6 +1,5 @@
 package io.cusinart.core.execution;
 
-import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
@@ -11,6 +10,7 @@ import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.internal.isolation.ChildJvms;
 import io.cusinart.core.internal.isolation.ChildJvms.Place;
 import io.cusinart.core.internal.isolation.SuspectPolicy;
+import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;

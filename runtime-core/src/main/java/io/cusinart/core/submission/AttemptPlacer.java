@@ -156,7 +156,8 @@ final class AttemptPlacer {
    * @param tried incarnations that are used only if there is no other
    */
   Result findNode(PendingTask entry, Set<Long> tried, LateBinding.Position position) {
-    Set<Long> avoid = entry.sentAsSuspect || entry.machine.blame().wasLost() ? widen(entry, tried) : tried;
+    Set<Long> avoid =
+        entry.sentAsSuspect || entry.machine.blame().wasLost() ? widen(entry, tried) : tried;
     Set<Long> excluded = avoid;
     boolean opening = false;
     while (true) {

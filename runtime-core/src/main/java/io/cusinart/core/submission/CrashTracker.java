@@ -1,16 +1,11 @@
 package io.cusinart.core.submission;
 
-import java.util.function.Predicate;
-import java.util.Set;
-import java.util.List;
-import java.util.HashSet;
-import io.cusinart.core.scheduling.NodeView;
-import io.cusinart.api.Receipt;
-import io.cusinart.api.NodeInfo;
-import io.cusinart.api.NodeId;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.function.Predicate.not;
 
+import io.cusinart.api.NodeId;
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.context.IsolationHeaders;
 import io.cusinart.core.internal.context.IsolationHeaders.Suspected;
@@ -19,10 +14,15 @@ import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.protocol.Origin;
+import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.task.TaskOutcome;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +76,8 @@ final class CrashTracker {
   /**
    * Returns the workers that a lost task or one that has ended a child avoids, since a machine with
    * a broken library crashes again after its restart. After two attempts, it also avoids those that
-   * have completed no task of its computation, or have died lately. At least one eligible worker remains.
+   * have completed no task of its computation, or have died lately. At least one eligible worker
+   * remains.
    */
   Set<Long> avoidedBy(PendingTask entry, Set<Long> avoid, List<NodeView> eligible) {
     List<NodeId> tried = entry.machine.receipt().stream().map(Receipt.Attempt::node).toList();

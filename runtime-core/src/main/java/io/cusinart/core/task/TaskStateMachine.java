@@ -1,12 +1,12 @@
 package io.cusinart.core.task;
 
-import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.api.Delivery;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.placement.FailureKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

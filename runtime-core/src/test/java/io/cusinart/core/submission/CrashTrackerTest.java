@@ -34,7 +34,8 @@ final class CrashTrackerTest extends SubmitterFixture {
 
   @BeforeEach
   void startFiveWorkers() {
-    LongStream.rangeClosed(1, 5).forEach(n -> alive.add(TestNodes.worker("w" + n, n, NodeState.UP)));
+    LongStream.rangeClosed(1, 5)
+        .forEach(n -> alive.add(TestNodes.worker("w" + n, n, NodeState.UP)));
     workers(alive, 4);
   }
 
@@ -63,7 +64,10 @@ final class CrashTrackerTest extends SubmitterFixture {
     AttemptKey key = sent().getLast();
     var crash =
         new RuntimeFailure.ComputationFailed(
-            new NodeId("w" + key.incarnation()), VirtualMachineError.class.getName(), "crashed", "");
+            new NodeId("w" + key.incarnation()),
+            VirtualMachineError.class.getName(),
+            "crashed",
+            "");
     tasks.attemptEnded(key, new AttemptResult.Failed(crash), new Reply.Timing(0, 1), Payload.EMPTY);
     tasks.dispatchHeld();
   }
