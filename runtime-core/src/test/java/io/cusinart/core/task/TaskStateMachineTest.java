@@ -62,7 +62,7 @@ final class TaskStateMachineTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, 5, restarted or stopped", "true, 3, has called System.exit"})
+  @CsvSource({"false, 4, restarted or stopped", "true, 2, has called System.exit"})
   void taskThatStopsItsWorkersIsGivenUp(boolean byExit, int starts, String reason) {
     TaskAction next = machine.placeFirstAttempt();
     for (int number = 1; number <= starts; number++) {
