@@ -148,7 +148,9 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
       }
       return Optional.empty();
     } catch (RuntimeFailure | CancellationException starting) {
-      return Optional.of(notStarted(starting));
+      return suspect == null || attempt.cancelled()
+          ? Optional.of(notStarted(starting))
+          : Optional.empty();
     }
     if (suspect != null
         && !suspect.allowsChild(build() != null, children.hasUserPlugins(), remainingNanos())) {
