@@ -1,6 +1,7 @@
 import module java.base;
 import io.cusinart.api.*;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.program.PerWorker;
 import io.cusinart.dataflow.Dataset;
 import io.cusinart.kvs.KvsClient;
 import io.cusinart.log.CommitLogs;
