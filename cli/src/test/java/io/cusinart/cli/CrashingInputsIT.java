@@ -77,6 +77,16 @@ final class CrashingInputsIT {
     up.awaitOutput("status", "3 of 3 workers");
   }
 
+  private boolean hasChildCrashed(UpProcess up) throws IOException {
+    for (NodeStatus node : up.nodes()) {
+      Path log = directory.resolve("logs").resolve(node.name() + ".log");
+      if (Files.readString(log).contains("has failed in child JVM")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static void assertNamed(List<String> lines, List<Integer> bad) {
     for (int input : bad) {
       assertThat(lines)
@@ -115,6 +125,7 @@ final class CrashingInputsIT {
       JavaProcess job = start(programs, delivery, bad);
       for (int death = 1; death <= deaths; death++) {
         awaitRecovery(up, death);
+        Awaitility.await().atMost(UpProcess.TIMEOUT).until(() -> deaths > 1 || hasChildCrashed(up));
         Files.createFile(directory.resolve("go-" + (bad.get(death) - 10)));
       }
       List<String> lines = linesAtEnd(job);
@@ -158,7 +169,7 @@ final class CrashingInputsIT {
 
   @Test
   void workerRepeatsALostInputIfNoChildFitsIntoMemory() throws IOException {
-    try (var up = new UpProcess(directory, 3, TWO_THREADS + "isolation.heap = '64 TiB'")) {
+    try (var up = new UpProcess(directory, 3, TWO_THREADS + "isolation.heap = '65536 GiB'")) {
       assertThat(runWithKill(up, "plain")).contains("plain: [again in worker, in worker]");
     }
   }
