@@ -57,6 +57,7 @@ void kill(ExecutionEngine engine, String file) {
   IO.println("restarted: " + countInTask(engine, old) + " " + restarted.call(each -> ++each.count));
   IO.println("later: " + attempt(() -> unwatched.call(each -> each.count)));
   unwatched.tell(each -> each.count++);
+  IO.println("told: " + attempt(() -> unwatched.call(each -> each.count)));
   IO.println("close: " + attempt(() -> { plain.close(); return "returned"; }));
   plain.close();
 }
@@ -77,9 +78,10 @@ void restart(ExecutionEngine engine, String file) {
   while (actor.call(each -> each.count) == 0) {
     Thread.onSpinWait();
   }
-  engine.spawn(_ -> new CountDownLatch(1), on("node-2").withTimeout(Duration.ofHours(1))).tell(never -> {
+  engine.spawn(_ -> new CountDownLatch(1), on("node-2").withTimeout(Duration.ofHours(1))).ask(never -> {
     IO.println("ready");
     never.await();
+    return 0;
   });
   IO.println("ended: " + Stages.join(actor.ended()));
   IO.println("task: " + attempt(task::join));
@@ -91,11 +93,27 @@ void stay(ExecutionEngine engine, String file) throws InterruptedException {
   new CountDownLatch(1).await();
 }
 
+/** The tasks run in child JVMs. */
+void tells(ExecutionEngine engine, String file) {
+  try (var actor = engine.spawn(_ -> new Counter(file), on("node-1"))) {
+    IO.println("ready");
+    DistributedComputation<Integer, Integer> tell = (count, _) -> {
+      IntStream.range(0, count).forEach(_ -> actor.tell(each -> each.count++));
+      actor.tell(each -> each.count += 0 / count);
+      return count;
+    };
+    engine.mapAll(tell, List.of(20_000, 20_000));
+    IO.println("count: " + actor.call(each -> each.count));
+    IO.println("failed: " + attempt(() -> engine.submit(tell, 0).join()));
+  }
+}
+
 void main(String[] args) throws Exception {
   try (var cluster = Cusinart.connect()) {
     switch (args[0]) {
       case "kill" -> kill(cluster.engine(), args[1]);
       case "restart" -> restart(cluster.engine(), args[1]);
+      case "tells" -> tells(cluster.engine(), args[1]);
       default -> stay(cluster.engine(), args[1]);
     }
   }

@@ -84,6 +84,7 @@ final class SpawnedActorsIT {
         .contains("restarted: 1 2")
         .containsPattern("close: .*Indeterminate: .*its close method may not have run")
         .containsPattern("later: .*Invalid: the actor Counter on node-2 has ended")
+        .containsPattern("told: .*Invalid: a tell to the actor Counter on node-2 has failed")
         .contains("warning: a tell to the actor Counter on node-2 has failed");
   }
 
@@ -135,6 +136,13 @@ final class SpawnedActorsIT {
     assertThat(restart.awaitExit(UpProcess.TIMEOUT)).as("%s", restart.lines()).isZero();
     assertThat(outputOf(program)).contains("task: called");
     assertThat(directory.resolve("restart")).hasContent("closed");
+  }
+
+  @Test
+  void isolatedTaskWaitsForItsTellsAndFailsWithThem() {
+    assertThat(outputOf(start("tells", "--isolate")))
+        .contains("count: 40000")
+        .containsPattern("failed: .*by zero \\(in a tell to the actor Counter");
   }
 
   @Test

@@ -83,6 +83,8 @@ final class HouseRulesTest {
           "NodeShutdown.awaitDone",
           "NodeShutdown.leave",
           "EngineShutdown.awaitEmpty",
+          "EngineShutdown.awaitCalls",
+          "ProgramTells.abandonUnfinished",
           "ClusterExecutorService.awaitTermination",
           "ClusterExecutorService.invokeAny",
           "WorkerPools.drain",
@@ -115,6 +117,7 @@ final class HouseRulesTest {
           "ActorHost.close",
           // On the caller of a spawned actor, while the node's unanswered calls are at their limit.
           "SpawnedActors.admit",
+          "Tells.awaitOver",
           // On a thread of its own, while a lost actor is restarted, for its timeout at most.
           "Location.replace",
           "ActorMonitor.search",

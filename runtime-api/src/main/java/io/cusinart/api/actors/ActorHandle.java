@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A computation, an input, a result or a call may hold this handle, and its receiver may use it.
  * Handles of the same actor are equal.
  *
- * <p><b>Calls.</b> A call is copied when it is made, and its result when it returns. It runs at
- * most once, after the earlier calls of this handle. An exception fails only that call, and the
- * actor keeps its state. A call fails with one of these exceptions:
+ * <p><b>Calls.</b> A call is copied when it is made, and its result when it returns. While the
+ * actor lives, it runs once, after the earlier calls of this handle, also if connections break. An
+ * exception fails only that call, and the actor keeps its state. A call fails with one of these
+ * exceptions:
  *
  * <ul>
  *   <li>{@link RuntimeFailure.ComputationFailed}: it threw an exception.
@@ -88,7 +89,17 @@ public interface ActorHandle<T> extends AutoCloseable {
    */
   <R extends @Nullable Object> CompletionStage<R> ask(Call<? super T, R> call);
 
-  /** Like {@link #ask}, without a stage. If the call fails, the program prints a warning. */
+  /**
+   * Like {@link #ask}, without a stage. If the call fails, the sender's next {@link #call}, {@link
+   * #run} or {@link #close} of this handle takes effect, and then throws the first such failure.
+   *
+   * <p>The sender is a task, an actor or a program. A task completes only when its tells have run,
+   * and fails with them, unless the actor is waiting for it. Closing an actor or the program's node
+   * also waits for its tells, and throws a failure that has not been thrown yet.
+   *
+   * @throws RuntimeFailure.Unavailable in an actor or its tasks, if this node's unanswered calls
+   *     exceed a quarter of the heap, and the called actor does not reply
+   */
   void tell(Action<? super T> action);
 
   /** Like {@link #read(Call, Duration)}, with the timeout of the actor. */

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  *       {@code FileDatasets.RecordReader}, with their fingerprints;
  *   <li>the digest in {@code ReplicaRequest.read}, the token in the reply to {@code Describe}, and
  *       the reply to a refused save in {@code EntityStore.propose};
+ *   <li>the task {@code ActorTask.Calls}, with {@code CallSender.isOnRelease14} and its uses;
  *   <li>{@code TimeFormatHeader}, once UTC is the default of shared results;
  *   <li>a build without its environment in {@code BuildNegotiation}, and a request for a lease
  *       without a number in {@code LeaseTable}.
