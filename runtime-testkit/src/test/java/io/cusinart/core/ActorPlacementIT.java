@@ -3,13 +3,14 @@ package io.cusinart.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.api.actors.ActorHandle;
-import io.cusinart.api.actors.ActorOptions;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.testkit.junit.ClusterExtension;
 import io.cusinart.testkit.junit.ProcessClusterExtension;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The workers on which actors are restarted. */
+/** The workers on which actors are placed. */
 @EnabledOnOs(OS.LINUX)
 @Tag("long")
 @Timeout(300)
@@ -26,22 +27,25 @@ final class ActorPlacementIT {
   @RegisterExtension
   static final ProcessClusterExtension CLUSTER = ClusterExtension.processes(3).withThinClient();
 
-  private static ActorHandle<AtomicInteger> spawn() {
-    return CLUSTER.engine().spawn(_ -> new AtomicInteger(), ActorOptions.DEFAULT.withRestarts(5));
+  /** Spawns an actor as soon as the client has a worker, as a service does that has lost one. */
+  private static NodeId spawnWhenPossible() {
+    return Awaitility.await()
+        .atMost(ClusterExtension.PATIENCE)
+        .ignoreExceptionsInstanceOf(RuntimeFailure.class)
+        .until(() -> CLUSTER.engine().spawn(_ -> new AtomicInteger()).node(), _ -> true);
   }
 
   @Test
-  void actorsAreSpreadAgainAfterARestartOfAllWorkers() {
-    List<ActorHandle<AtomicInteger>> actors =
-        Stream.generate(ActorPlacementIT::spawn).limit(6).toList();
-
+  void firstWorkerOfARestartedClusterDoesNotGetAllActors() {
+    var _ = spawnWhenPossible();
     CLUSTER.workers().forEach(CLUSTER::crash);
+
+    CompletableFuture<List<NodeId>> workers =
+        CompletableFuture.supplyAsync(
+            () -> Stream.generate(ActorPlacementIT::spawnWhenPossible).limit(6).distinct().toList(),
+            Thread::startVirtualThread);
     CLUSTER.restartAll();
 
-    CLUSTER.await(
-        "all actors are replaced", () -> actors.stream().allMatch(each -> each.generation() > 0));
-    List<NodeId> workers = actors.stream().map(ActorHandle::node).distinct().toList();
-    assertThat(workers).hasSizeGreaterThan(1);
-    actors.forEach(ActorHandle::close);
+    assertThat(workers.join()).hasSizeGreaterThan(1);
   }
 }

@@ -7,7 +7,6 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.api.actors.ActorHandle;
 import io.cusinart.core.execution.AttemptScopes;
 import io.cusinart.core.execution.BodyThreads;
-import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.internal.exit.ExitError;
 import io.cusinart.core.internal.spawned.ActorTask.Failure;

@@ -1,6 +1,5 @@
 package io.cusinart.core.internal.spawned;
 
-import org.jspecify.annotations.Nullable;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The access to the object of one actor: for one task alone, or for several that only read. They
