@@ -184,6 +184,8 @@ final class ArchitectureTest {
                 API + ".actors.Checkpointed -> java.io.DataInput",
                 API + ".actors.Checkpointed -> java.io.DataOutput",
                 API + ".actors.Checkpointed -> java.io.IOException",
+                // A read is cancelled through its future.
+                API + ".actors.ActorHandle -> java.util.concurrent.CompletableFuture",
                 API + ".Stages -> java.util.concurrent.CompletableFuture",
                 API + ".Stages -> java.lang.Thread"))
         .check(Code.MAIN);

@@ -84,7 +84,7 @@ final class HouseRulesTest {
           "NodeShutdown.leave",
           "EngineShutdown.awaitEmpty",
           "EngineShutdown.awaitCalls",
-          "ProgramTells.abandonUnfinished",
+          "ProgramTells.awaitAnswers",
           "ClusterExecutorService.awaitTermination",
           "ClusterExecutorService.invokeAny",
           "WorkerPools.drain",
@@ -114,13 +114,22 @@ final class HouseRulesTest {
           "BuildLoader.awaitRetired",
           "ProgramResources.stopProcesses",
           "WorkerSupport.close",
+          "WorkerSupport.closeIdleValues",
+          "BuildLoader.closeValuesExceptOf",
           "ActorHost.close",
+          "ActorHost.stop",
+          // On the thread of a read, or of a task that waits for an actor.
+          "Read.awaitValue",
+          "Turns.beginShared",
+          "ActorHost.answerWithoutCalls",
           // On the caller of a spawned actor, while the node's unanswered calls are at their limit.
           "SpawnedActors.admit",
           "Tells.awaitOver",
           // On a thread of its own, while a lost actor is restarted, for its timeout at most.
           "Location.replace",
+          "ActorMonitor.askSpawner",
           "ActorMonitor.search",
+          "ActorPlacer.place",
           // On the thread that asks for a named actor, and on those of its factory and its calls.
           "NameResolver.resolve",
           "NameLease.awaitExpiry",

@@ -16,6 +16,7 @@ import io.cusinart.core.execution.AttemptScoped;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.node.NodeControl;
 import io.cusinart.core.services.Registration;
+import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.testkit.junit.ClusterExtension;
 import io.cusinart.testkit.junit.LocalClusterExtension;
 import java.io.IOException;
@@ -274,6 +275,16 @@ final class SpawnedActorsTest {
           .isInstanceOf(RuntimeFailure.Unavailable.class)
           .hasMessageContaining("no worker has room for the actor");
     }
+  }
+
+  @Test
+  void embeddedWorkerRunsItsProgramsTellsBeforeItClosesItsActors() {
+    try (Cusinart embedded = Cusinart.start(NodeSettings.defaults().withName("embedded"))) {
+      var log = embedded.engine().spawn(_ -> new Log("embedded"));
+      numbers(20_000).forEach(number -> log.tell(each -> each.entries.add(number)));
+    }
+
+    assertThat(event("embedded closed with 20000")).isDone();
   }
 
   @Test

@@ -33,6 +33,7 @@ final class LibraryFingerprintsTest {
     Map<String, String> current =
         classesOfLibraries().stream()
             .filter(LibraryFingerprintsTest::isComputationOrFunction)
+            .filter(type -> !isInnerClass(type))
             .collect(Collectors.toMap(Class::getName, LibraryFingerprintsTest::lineOf));
     NameList list = NameList.of("fingerprints.txt");
 
@@ -43,6 +44,11 @@ final class LibraryFingerprintsTest {
         .as("classes with changed declarations; restore them, and send a new class instead")
         .isEmpty();
     list.check(Set.copyOf(current.values()));
+  }
+
+  /** Such an object refers to the runtime's own objects, and is never sent. */
+  private static boolean isInnerClass(Class<?> type) {
+    return type.isMemberClass() && !Modifier.isStatic(type.getModifiers());
   }
 
   private static String lineOf(Class<?> type) {

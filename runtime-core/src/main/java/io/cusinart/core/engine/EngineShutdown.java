@@ -111,7 +111,11 @@ final class EngineShutdown {
    * queues shrink. The wait ends because no call is added, and each batch has a timeout.
    */
   private void awaitCalls(SpawnedActors actors, Duration patience) {
-    boolean shrinks = awaitTells();
+    boolean shrinks =
+        Polling.await(
+            Duration.ofDays(30),
+            POLL_INTERVAL,
+            () -> abortedNanos.isDone() || !actors.hasUnansweredTells());
     while (shrinks
         && !abortedNanos.isDone()
         && actors.hasUnansweredCalls()
@@ -123,15 +127,6 @@ final class EngineShutdown {
               POLL_INTERVAL,
               () -> abortedNanos.isDone() || actors.budget.totalBytes() < before || before == 0);
     }
-  }
-
-  /** Waits for the tells of the node's program. Returns false if the thread is interrupted. */
-  boolean awaitTells() {
-    return !services.isDone()
-        || Polling.await(
-            Duration.ofDays(30),
-            POLL_INTERVAL,
-            () -> abortedNanos.isDone() || !services.resultNow().actors().hasUnansweredTells());
   }
 
   /** Ends the jobs first, which would otherwise count their cancelled tasks as failures. */

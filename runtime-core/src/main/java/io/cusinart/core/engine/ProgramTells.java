@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** The tells of a node's own program, whose failures the end of the node reports. Thread-safe. */
-final class ProgramTells implements AttemptScoped {
+public final class ProgramTells implements AttemptScoped {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   final Tells tells = new Tells();
@@ -28,16 +28,20 @@ final class ProgramTells implements AttemptScoped {
   }
 
   /** Waits for the tells so far, each of which has a timeout, unless the engine has given up. */
-  @Override
-  public Optional<String> abandonUnfinished() {
-    if (BodyThreads.isCurrent()) {
-      return tells.takeFailures().map(RuntimeFailure::getMessage);
-    }
+  public void awaitAnswers() {
     var _ =
         Polling.await(
             Duration.ofDays(30),
             POLL_INTERVAL,
             () -> !tells.hasUnanswered() || cancelled.getAsBoolean());
+  }
+
+  @Override
+  public Optional<String> abandonUnfinished() {
+    if (BodyThreads.isCurrent()) {
+      return tells.takeFailures().map(RuntimeFailure::getMessage);
+    }
+    awaitAnswers();
     boolean unanswered = tells.hasUnanswered();
     return tells
         .takeFailures()

@@ -2,6 +2,7 @@ package io.cusinart.core.node;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.internal.IsolatedComputation;
+import io.cusinart.core.engine.ProgramTells;
 import io.cusinart.core.execution.AttemptScoped;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.SystemExitCall;
@@ -263,7 +264,12 @@ final class NodeShutdown {
     if (programs == null) {
       return Duration.ZERO;
     }
-    components().engine().awaitTells();
+    // The program of an embedded worker may have told the actors here.
+    for (AttemptScoped service : scopedServices) {
+      if (service instanceof ProgramTells tells) {
+        tells.awaitAnswers();
+      }
+    }
     long startNanos = System.nanoTime();
     programs.actors().stop(timeout);
     return Duration.ofNanos(Math.min(System.nanoTime() - startNanos, timeout.toNanos()));

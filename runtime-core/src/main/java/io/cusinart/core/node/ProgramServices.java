@@ -138,8 +138,7 @@ final class ProgramServices {
     support.healthChecks().forEach(state.diagnostics()::addCheck);
     state.services().provideBuiltIn(WorkerSupport.class, support);
     state.services().provideBuiltIn(TaskScopes.class, support);
-    state.services().provideBuiltIn(NameHost.class, support.names());
-    startActors(state, services, support.actors());
+    startActors(state, services, support);
     services.closeFirst(support);
     var timeline = new TimelineCommand(support.history(), () -> current.get().components().pools());
     var _ = services.admin().register(TimelineCommand.SERVICE, timeline.verbs());
@@ -148,7 +147,9 @@ final class ProgramServices {
     scopes.complete(support);
   }
 
-  private static void startActors(RejoinState state, NodeServices services, ActorHost actors) {
+  private static void startActors(RejoinState state, NodeServices services, WorkerSupport support) {
+    ActorHost actors = support.actors();
+    state.services().provideBuiltIn(NameHost.class, support.names());
     state.services().provideBuiltIn(ActorHost.class, actors);
     NodeMemory.of(services).trackActors(actors.census()::groups);
     var _ = RestartGuard.ofLoss(actors.census()::previewLoss).addTo(services);
