@@ -38,7 +38,7 @@ final class TaskSlots<E extends NestedQueue.Entry> {
 
   private final NestedQueue<E> queue;
   private final IntPredicate mayStart = this::mayStart;
-  private final IntPredicate hasReserve = depth -> waitingAt(depth) < 2 * maxWaiting(depth);
+  private final IntPredicate hasReserve = this::hasReserve;
   private int maxWaiting;
   private int slots;
   private int running;
@@ -140,6 +140,10 @@ final class TaskSlots<E extends NestedQueue.Entry> {
       started = true;
     }
     return next;
+  }
+
+  private boolean hasReserve(int depth) {
+    return waitingAt(depth) < 2 * maxWaiting(depth);
   }
 
   private @Nullable E pollFromReserve() {
