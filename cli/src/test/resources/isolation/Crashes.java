@@ -107,6 +107,13 @@ class Crashes {
     return (String) task.service(UnaryOperator.class).apply(request);
   }
 
+  /** Reflection reaches the real System.exit, as a library of the worker does. */
+  static Object exitOnOwnThread(int status, TaskContext task) throws Exception {
+    var exit = new FutureTask<Object>(() -> System.class.getMethod("exit", int.class).invoke(null, status));
+    new Thread(exit).start();
+    return exit.get();
+  }
+
   /** Runs a correct job that loses node-3, and prints the distinct results of its retries. */
   static void correct(ExecutionEngine engine, String gates, String kind) {
     PerWorker<String> loaded = PerWorker.of(Crashes::place);
@@ -152,6 +159,7 @@ class Crashes {
         case "at-least-once" -> convert(client.engine(), gates, Options.DEFAULT.delivery(), words[2]);
         case "at-most-once" -> convert(client.engine(), gates, Delivery.atMostOnce(), words[2]);
         case "exit" -> IO.println(Stages.join(client.engine().submit(Crashes::askLibrary, "exit").outcome()));
+        case "own-exit" -> IO.println(Stages.join(client.engine().submit(Crashes::exitOnOwnThread, 5).outcome()));
         case "dataset" -> dataset(client.engine(), words[1]);
         default -> correct(client.engine(), words[1], words[0]);
       }

@@ -178,10 +178,16 @@ final class CrashingInputsIT {
   void taskWhoseLibraryExitsOnItsOwnThreadEndsAtMostThreeWorkers() throws IOException {
     try (var up = new UpProcess(directory, 3, TWO_THREADS, "--lib", copy("Library.java"));
         var programs = new SubmittedPrograms(directory)) {
+      assertThat(linesAtEnd(start(programs, "own-exit", List.of())))
+          .anyMatch(line -> line.contains("the child JVM has exited with status 5"));
+      awaitRecovery(up, 1);
+      assertThat(countRestarts(up)).isOne();
+
+      // No child can run a task that needs the plugin's object.
       assertThat(linesAtEnd(start(programs, "exit", List.of())))
           .anyMatch(line -> line.contains("has called System.exit"));
-      awaitRecovery(up, 1);
-      assertThat(countRestarts(up)).isLessThanOrEqualTo(3);
+      awaitRecovery(up, 2);
+      assertThat(countRestarts(up)).isLessThanOrEqualTo(1 + 3);
     }
   }
 }
