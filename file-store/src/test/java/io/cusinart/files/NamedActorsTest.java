@@ -179,8 +179,8 @@ final class NamedActorsTest extends ClientOfTwoNodes {
 
     assertThat(index.<Integer>read(each -> each.numbers.size()).join()).isOne();
     assertThat(index.generation()).isOne();
-    index.tell(each -> each.numbers.addFirst(0));
-    assertThatThrownBy(index::checkpoint).hasMessageContaining("UnsupportedOperationException");
+    index.tell(each -> each.numbers.add(Integer.valueOf("x")));
+    assertThatThrownBy(index::checkpoint).hasMessageContaining("NumberFormatException");
   }
 
   @Test

@@ -73,7 +73,7 @@ final class ActorReadsTest {
       for (int i = 0; i < 1_000; i++) {
         actor.tell(count -> {
           count.incrementAndGet();
-          Thread.yield();
+          Thread.onSpinWait();
           count.incrementAndGet();
         });
         reads.add(actor.read(AtomicInteger::get));
@@ -144,7 +144,7 @@ final class ActorReadsTest {
           actor.read(task -> {
             event("polling").complete(true);
             while (!task.cancelled()) {
-              Thread.yield();
+              Thread.onSpinWait();
             }
             return true;
           });
