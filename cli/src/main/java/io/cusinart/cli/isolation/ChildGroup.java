@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * The POSIX process group of a child JVM, for which the JDK has no method. The signals of a
  * terminal do not reach it, and it still names the processes of a child that has crashed. It is no
- * session, because Linux may give each session as much processor time as all workers together. Does
+ * session, because Linux may give each session as much CPU time as all workers together. Does
  * nothing in a JVM that cannot make native calls. Stateless.
  */
 final class ChildGroup {

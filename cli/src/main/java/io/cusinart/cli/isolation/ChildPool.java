@@ -35,10 +35,10 @@ final class ChildPool implements ChildJvms {
   /** A child that is idle for less time is probably between two inputs of a job. */
   private static final Duration IDLE_AFTER = Duration.ofSeconds(1);
 
-  /** How long a task waits while the children of other workers have all the room. */
+  /** The time for which a task waits while the children of other workers have all the room. */
   private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(30);
 
-  /** The same for a nested task, whose own parent may be in such a child. */
+  /** The shorter time for a nested task, whose own parent may be in such a child. */
   private static final Duration NESTED_ROOM_TIMEOUT = Duration.ofSeconds(2);
 
   private final KernelServices node;

@@ -45,7 +45,7 @@ public interface NamedActor<T> extends ActorHandle<T> {
   void checkpoint();
 
   /**
-   * Closes this handle and the object, whoever else uses it. The next call of another handle
+   * Closes this handle and the object, even if others use it. The next call of another handle
    * creates a new object. A checkpoint stays. Blocks.
    */
   void stop();

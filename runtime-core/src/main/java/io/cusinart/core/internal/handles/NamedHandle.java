@@ -27,7 +27,7 @@ public final class NamedHandle<T> implements NamedActor<T> {
   public static final int ENDLESS_RESTARTS = Integer.MAX_VALUE;
 
   /**
-   * What a program has asked for. Immutable by convention.
+   * The request of a program. Immutable by convention.
    *
    * @param type the simple name of the expected class or interface
    * @param factory empty if the program only looks for the actor

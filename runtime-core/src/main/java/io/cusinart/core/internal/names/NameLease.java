@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An object's claim to a name. Each read of the store that confirms the claim makes it valid for
- * two seconds, and whoever takes a name from another owner waits for longer than that. A worker
- * that was paused or cut off therefore starts no call after its successor exists. Thread-safe.
+ * two seconds, and an object that takes a name from another owner waits for longer than that. A
+ * worker that was paused or cut off therefore starts no call after its successor exists.
+ * Thread-safe.
  */
 public final class NameLease {
   /** The wait after a name was taken from another owner. */

@@ -50,10 +50,10 @@ public final class ActorHost {
 
   private final Map<UUID, HostedActor> actors = new ConcurrentHashMap<>();
 
-  /** Whether the worker has begun to stop. Its closed actors then stay in the map. */
+  /** Set when the worker begins to stop. Its closed actors then stay in the map. */
   private volatile boolean stopping;
 
-  /** Whether the worker has given up waiting for its objects to close. */
+  /** Set when the worker no longer waits for its objects to close. */
   private volatile boolean stopped;
 
   /**
