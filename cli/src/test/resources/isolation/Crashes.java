@@ -118,8 +118,11 @@ class Crashes {
   static void correct(ExecutionEngine engine, String gates, String kind) {
     PerWorker<String> loaded = PerWorker.of(Crashes::place);
     DistributedComputation<Integer, String> work = (_, task) -> {
+      if (kind.equals("broken-library") && task.node().value().equals("node-3")) {
+        call(STRLEN, 0);
+      }
       awaitKill(gates, task);
-      call(USLEEP, 20_000);
+      call(USLEEP, kind.equals("many-once") ? 1_000 : 20_000);
       return switch (kind) {
         case "per-worker" -> loaded.get(task);
         case "object", "object-once" -> {
@@ -134,7 +137,7 @@ class Crashes {
     };
     var options = Options.DEFAULT.withDelivery(kind.endsWith("once") ? Delivery.atMostOnce() : Options.DEFAULT.delivery());
     var counts = new TreeSet<String>();
-    try (var all = engine.stream(work, IntStream.range(0, 200).boxed().toList(), options)) {
+    try (var all = engine.stream(work, IntStream.range(0, kind.equals("many-once") ? 30_000 : 200).boxed().toList(), options)) {
       all.forEach(each -> counts.add(each.outcome() instanceof Outcome.Completed<String> done
           ? (done.receipt().attempts().size() > 1 ? "again in " : "in ") + done.value()
           : each.outcome().getClass().getSimpleName()));

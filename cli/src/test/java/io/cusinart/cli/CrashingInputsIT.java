@@ -168,6 +168,19 @@ final class CrashingInputsIT {
   }
 
   @Test
+  void shortTasksStayInTheWorkersAndABrokenMachineFailsNoInput() throws IOException {
+    try (var up = new UpProcess(directory, 3, TWO_THREADS);
+        var programs = new SubmittedPrograms(directory)) {
+      assertThat(runWithKill(up, "many-once")).contains("many-once: [Unknown, in worker]");
+      assertThat(linesAtEnd(start(programs, "broken-library", List.of())))
+          .filteredOn(line -> line.startsWith("broken-library: "))
+          .singleElement()
+          .asString()
+          .matches("broken-library: .again in (child|worker)(, (again )?in (child|worker))*.");
+    }
+  }
+
+  @Test
   void workerRepeatsALostInputIfNoChildFitsIntoMemory() throws IOException {
     try (var up = new UpProcess(directory, 3, TWO_THREADS + "isolation.heap = '65536 GiB'")) {
       assertThat(runWithKill(up, "plain")).contains("plain: [again in worker, in worker]");
