@@ -33,6 +33,9 @@ final class LambdaSerializer extends Serializer<Object> {
 
   private static final int MAX_CAPTURED = 255;
 
+  /** The initial size of the buffer for the names of a lambda. */
+  private static final int HEADER_BYTES = 512;
+
   /** Functional interfaces of the JDK outside the package {@code java.util.function}. */
   private static final Set<String> JDK_INTERFACES =
       Set.of("java/lang/Runnable", "java/util/concurrent/Callable", "java/util/Comparator");
@@ -40,7 +43,7 @@ final class LambdaSerializer extends Serializer<Object> {
   private final ObjectPath path;
   private final WireClasses classes;
   private final ClassPolicy policy;
-  private final Map<Class<?>, List<ComponentSerializer>> variablesByClass = new HashMap<>();
+  private final Map<Class<?>, Shape> shapes = new HashMap<>();
 
   private @Nullable Header lastHeader;
   private @Nullable Method lastFactory;
@@ -50,6 +53,14 @@ final class LambdaSerializer extends Serializer<Object> {
   private record Header(
       byte[] encoded, BiFunction<Class<?>, @Nullable Object[], SerializedLambda> form) {}
 
+  /** The parts of the encoding that all lambdas of one class have in common. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Shape(
+      Method writeReplace,
+      Class<?> capturingClass,
+      byte[] header,
+      List<ComponentSerializer> variables) {}
+
   LambdaSerializer(ObjectPath path, WireClasses classes, ClassPolicy policy) {
     this.path = path;
     this.classes = classes;
@@ -58,30 +69,36 @@ final class LambdaSerializer extends Serializer<Object> {
 
   @Override
   public void write(Kryo kryo, Output output, Object lambda) {
-    SerializedLambda form = serializedFormOf(lambda);
-    Class<?> capturingClass = classes.loadClass(classNameOf(form.getCapturingClass()));
-    checkInterface(form.getFunctionalInterfaceClass());
-    checkThis(form, capturingClass);
-    classes.writeCapturingClass(output, capturingClass);
-    output.writeString(form.getFunctionalInterfaceClass());
-    output.writeString(form.getFunctionalInterfaceMethodName());
-    output.writeString(form.getFunctionalInterfaceMethodSignature());
-    writeImplementation(output, form);
-    output.writeString(form.getInstantiatedMethodType());
+    Shape shape = shapes.get(lambda.getClass());
+    if (shape == null) {
+      shape = shapeOf(lambda);
+      shapes.put(lambda.getClass(), shape);
+    }
+    SerializedLambda form = serializedFormOf(lambda, shape.writeReplace());
+    checkThis(form, shape.capturingClass());
+    classes.writeCapturingClass(output, shape.capturingClass());
+    output.writeBytes(shape.header());
     output.writeVarInt(form.getCapturedArgCount(), true);
-    if (form.getCapturedArgCount() > 0) {
-      writeCapturedValues(kryo, output, lambda, form);
+    for (int i = 0; i < form.getCapturedArgCount(); i++) {
+      path.enter("captured", i);
+      shape.variables().get(i).write(kryo, output, form.getCapturedArg(i));
+      path.leave();
     }
   }
 
-  private void writeCapturedValues(Kryo kryo, Output output, Object lambda, SerializedLambda form) {
-    List<ComponentSerializer> variables =
-        variablesByClass.computeIfAbsent(lambda.getClass(), LambdaSerializer::variablesOf);
-    for (int i = 0; i < form.getCapturedArgCount(); i++) {
-      path.enter("captured", i);
-      variables.get(i).write(kryo, output, form.getCapturedArg(i));
-      path.leave();
-    }
+  private Shape shapeOf(Object lambda) {
+    Method writeReplace = writeReplaceOf(lambda);
+    SerializedLambda form = serializedFormOf(lambda, writeReplace);
+    Class<?> capturingClass = classes.loadClass(classNameOf(form.getCapturingClass()));
+    checkInterface(form.getFunctionalInterfaceClass());
+    var header = new Output(HEADER_BYTES, -1);
+    header.writeString(form.getFunctionalInterfaceClass());
+    header.writeString(form.getFunctionalInterfaceMethodName());
+    header.writeString(form.getFunctionalInterfaceMethodSignature());
+    writeImplementation(header, form);
+    header.writeString(form.getInstantiatedMethodType());
+    return new Shape(
+        writeReplace, capturingClass, header.toBytes(), variablesOf(lambda.getClass()));
   }
 
   /** The class of a lambda has one constructor, which takes the captured variables. */
@@ -186,25 +203,35 @@ final class LambdaSerializer extends Serializer<Object> {
 
   /** Returns the return type of a lambda, with the type arguments of its declaration. */
   static Class<?> returnTypeOf(Object lambda) {
-    SerializedLambda form = serializedFormOf(lambda);
+    SerializedLambda form = serializedFormOf(lambda, writeReplaceOf(lambda));
     ClassLoader loader = lambda.getClass().getClassLoader();
     return MethodType.fromMethodDescriptorString(form.getInstantiatedMethodType(), loader)
         .returnType();
   }
 
-  private static SerializedLambda serializedFormOf(Object lambda) {
-    String name = lambda.getClass().getName();
+  private static Method writeReplaceOf(Object lambda) {
     try {
       Method writeReplace = lambda.getClass().getDeclaredMethod("writeReplace");
       writeReplace.setAccessible(true);
+      return writeReplace;
+    } catch (NoSuchMethodException e) {
+      throw UnsupportedTypeException.withCause(describeMissingForm(lambda), e);
+    }
+  }
+
+  private static SerializedLambda serializedFormOf(Object lambda, Method writeReplace) {
+    try {
       if (writeReplace.invoke(lambda) instanceof SerializedLambda form) {
         return form;
       }
-      throw new UnsupportedTypeException("%s has no serialized form; use a record".formatted(name));
+      throw new UnsupportedTypeException(describeMissingForm(lambda));
     } catch (ReflectiveOperationException e) {
-      throw UnsupportedTypeException.withCause(
-          "%s has no serialized form; use a record".formatted(name), e);
+      throw UnsupportedTypeException.withCause(describeMissingForm(lambda), e);
     }
+  }
+
+  private static String describeMissingForm(Object lambda) {
+    return "%s has no serialized form; use a record".formatted(lambda.getClass().getName());
   }
 
   /**

@@ -21,6 +21,9 @@ public final class StatelessComputations {
   /** Maximum number of decoded computations in the cache, more than a usual program has. */
   private static final int MAX_CACHED = 1_000;
 
+  /** Larger computations have fields, so hashing their bytes for a lookup would be in vain. */
+  private static final int MAX_STATELESS_BYTES = 8 << 10;
+
   /** The cached properties of a computation's class. */
   private static final class CachedClass {
     final boolean stateless;
@@ -125,7 +128,7 @@ public final class StatelessComputations {
    * @throws io.cusinart.api.RuntimeFailure.Invalid if the bytes are not a valid encoding
    */
   public @Nullable Object decode(Payload computation) {
-    Object cached = decoded.get(computation);
+    Object cached = computation.size() > MAX_STATELESS_BYTES ? null : decoded.get(computation);
     if (cached != null) {
       return cached;
     }
