@@ -91,6 +91,29 @@ final class Installation implements AutoCloseable {
     return cusinart(Map.of(), arguments);
   }
 
+  /** Tests if this process can start others under any account. */
+  boolean switchesUsers() {
+    return !userSwitch.isEmpty();
+  }
+
+  /** Starts a script of bash under this user ID, with {@code cusinart} on its path. */
+  Started shell(int user, String script) throws IOException {
+    return start(
+        Map.of(
+            "CUSINART_HOME",
+            home.toString(),
+            "PATH",
+            home.resolve("bin") + ":" + System.getenv("PATH")),
+        List.of(
+            "setpriv",
+            "--reuid=" + user,
+            "--regid=" + user,
+            "--clear-groups",
+            "bash",
+            "-c",
+            script));
+  }
+
   /** Starts another program, as the user of the test. */
   Started exec(String... command) throws IOException {
     return start(Map.of(), List.of(command));

@@ -17,6 +17,7 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
+import io.vertx.core.transport.Transport;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -50,9 +51,12 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final Duration BIND_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
-  /** The way in which clients prove who they are when the port uses TLS. */
+  /** The way in which clients prove who they are. */
   public enum Clients {
-    /** Each client presents a certificate of the cluster's authority, see {@link HttpCaller}. */
+    /**
+     * Each client presents a certificate of the cluster's authority, see {@link HttpCaller}.
+     * Without TLS, it runs under one of the {@link io.cusinart.core.security.AllowedAccounts}.
+     */
     CERTIFICATE,
     /** The service authenticates each request itself. */
     CHECKED_BY_SERVICE
@@ -123,7 +127,9 @@ public final class HttpEndpoint implements AutoCloseable {
     HttpServerOptions options = options().setHost(local.getHostAddress()).setPort(binding.port());
     identity.ifPresent(each -> useTls(options, each, binding.clients()));
     var clients = new HttpClients(limits, identity.isPresent());
-    Vertx vertx = Vertx.builder().with(vertxOptions()).withTransport(clients.transport()).build();
+    Transport transport =
+        clients.transport(identity.isEmpty() && binding.clients() == Clients.CERTIFICATE);
+    Vertx vertx = Vertx.builder().with(vertxOptions()).withTransport(transport).build();
     HttpServer server =
         vertx
             .createHttpServer(options)

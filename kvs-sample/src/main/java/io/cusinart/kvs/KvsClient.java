@@ -50,7 +50,7 @@ public final class KvsClient implements AutoCloseable {
 
   /** The default node port of {@code cusinart kvs-server}, which is used if no cluster is found. */
   private static final ClusterFinder.Preset LOCAL_SERVER =
-      new ClusterFinder.Preset("127.0.0.1:16379", false, _ -> false);
+      new ClusterFinder.Preset("127.0.0.1:16379", _ -> false);
 
   private static final Duration FULL_RETRY = Duration.ofSeconds(1);
 

@@ -92,7 +92,10 @@ final class PoisonIT {
             .isInstanceOfSatisfying(
                 Outcome.Failed.class,
                 failed -> assertThat(failed.cause()).hasMessageContaining(reason(kind)));
-        assertThat(outcome.receipt().attempts()).hasSize(1);
+        // A worker may suspect a blocking task of the load of filling the heap, and retry this one.
+        if (kind != Kind.OUT_OF_MEMORY) {
+          assertThat(outcome.receipt().attempts()).hasSize(1);
+        }
       }
     }
     verifyLoad();

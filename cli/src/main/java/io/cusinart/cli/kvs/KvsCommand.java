@@ -130,7 +130,7 @@ public final class KvsCommand implements Callable<Integer> {
     if (ttlSeconds > 0 && action == Action.CAS) {
       throw misuse("cas cannot set --ttl; use `redis-cli set KEY VALUE nx ex SECONDS` for a lock");
     }
-    try (var access = endpoint.preferPreset(DEFAULT_NODE).access();
+    try (var access = endpoint.orPreset(DEFAULT_NODE).access();
         var node = access.openClient()) {
       run(new KvsStore(node), access);
     }

@@ -67,13 +67,7 @@ public final class Endpoint {
 
   /** Also looks for a server at the address that a service's preset has by default. */
   public Endpoint orPreset(String hostPort) {
-    preset = new Preset(hostPort, false, ClusterAccess::isListening);
-    return this;
-  }
-
-  /** Like {@link #orPreset}, but prefers the server to the {@code up} in the working directory. */
-  public Endpoint preferPreset(String hostPort) {
-    preset = new Preset(hostPort, true, ClusterAccess::isListening);
+    preset = new Preset(hostPort, ClusterAccess::isListening);
     return this;
   }
 

@@ -1,6 +1,8 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
+import io.cusinart.core.security.AllowedAccounts;
+import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.testkit.network.ProcessNetwork;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
@@ -23,12 +25,15 @@ public final class RelayedNodes implements NodeCommandFactory, AutoCloseable {
   private record Ports(int node, int nodeRelay, int actors, int actorsRelay) {}
 
   private final NodeCommandFactory direct;
-  private final ProcessNetwork network = new ProcessNetwork();
+  private final ProcessNetwork network;
   private final Map<String, Ports> ports = new HashMap<>();
   private final Set<String> refusing = new HashSet<>();
 
-  /** Creates commands that add relays to the given ones. */
-  public RelayedNodes(NodeCommandFactory direct) {
+  /** Creates commands that add relays to the given ones, for nodes with these settings. */
+  public RelayedNodes(NodeCommandFactory direct, NodeSettings ofNodes) {
+    AllowedAccounts accounts = AllowedAccounts.of(ofNodes);
+    this.network =
+        new ProcessNetwork(ofNodes.kernel().tls().enabled() ? _ -> true : accounts::admits);
     this.direct = direct;
   }
 

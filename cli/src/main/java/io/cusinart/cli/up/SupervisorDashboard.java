@@ -1,6 +1,7 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.TlsSettings;
@@ -39,11 +40,13 @@ final class SupervisorDashboard implements AutoCloseable {
 
   private Dashboard bind(DashboardSettings settings) {
     Optional<TlsIdentity> identity = identityOfFirstNode();
+    AllowedAccounts accounts = AllowedAccounts.of(ofNodes);
     try {
-      return Dashboard.start(settings, ofNodes.host(), identity, this::addresses);
+      return Dashboard.start(settings, ofNodes.host(), identity, accounts, this::addresses);
     } catch (RuntimeFailure.Invalid _) {
       // Another `up` may have the port. Any other cause makes this attempt fail too.
-      return Dashboard.start(settings.withFreePort(), ofNodes.host(), identity, this::addresses);
+      return Dashboard.start(
+          settings.withFreePort(), ofNodes.host(), identity, accounts, this::addresses);
     }
   }
 

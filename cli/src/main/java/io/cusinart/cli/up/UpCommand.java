@@ -250,7 +250,7 @@ public final class UpCommand implements Callable<Integer> {
         tls == null
             ? config.settingsOfChildren()
             : config.settingsOfChildren().withTls(tls.toString());
-    try (var relayed = new RelayedNodes(direct);
+    try (var relayed = new RelayedNodes(direct, ofNodes);
         var supervisor =
             LocalClusterSupervisor.start(
                 LocalClusterSettings.of(nodes, directory, relays ? relayed : direct)

@@ -62,7 +62,6 @@ final class EndpointTest {
 
       up("cusinart-data", "c:1");
       assertThat(addressOf(endpoint().orPreset(preset))).isEqualTo("c:1");
-      assertThat(addressOf(endpoint().preferPreset(preset))).isEqualTo(preset);
     }
   }
 
@@ -71,10 +70,10 @@ final class EndpointTest {
     try (var reserved = new Socket()) {
       reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       String preset = "127.0.0.1:" + reserved.getLocalPort();
-      assertThat(addressOf(endpoint().preferPreset(preset))).isEqualTo(preset);
+      assertThat(addressOf(endpoint().orPreset(preset))).isEqualTo(preset);
 
       up("elsewhere", "a:1");
-      assertThat(addressOf(endpoint().preferPreset(preset))).isEqualTo("a:1");
+      assertThat(addressOf(endpoint().orPreset(preset))).isEqualTo("a:1");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.cusinart.dashboard.internal;
 
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.http.HttpEndpoint;
@@ -34,6 +35,7 @@ public final class Dashboard implements AutoCloseable {
    *
    * @param ownHost the name under which others reach this machine
    * @param identity the certificate of a node, for browsers and for the queries
+   * @param accounts the accounts that may use it if there is no certificate
    * @param seeds returns the addresses of nodes from which to learn the others
    * @throws io.cusinart.api.RuntimeFailure.Invalid if the port cannot be bound, or other machines
    *     could reach it without TLS
@@ -42,8 +44,9 @@ public final class Dashboard implements AutoCloseable {
       DashboardSettings settings,
       String ownHost,
       Optional<TlsIdentity> identity,
+      AllowedAccounts accounts,
       Supplier<List<String>> seeds) {
-    return start(settings, ownHost, identity, seeds, ClientPort.standalone());
+    return start(settings, ownHost, identity, seeds, ClientPort.standalone(accounts));
   }
 
   /**

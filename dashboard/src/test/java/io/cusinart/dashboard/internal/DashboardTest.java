@@ -14,6 +14,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.Extensions;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.security.TestAuthority;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.PluginOptions;
@@ -82,7 +83,8 @@ final class DashboardTest {
 
   private static Dashboard startWithoutNodes(String host) {
     var settings = new DashboardSettings(host, 0, List.of("Ops.Example"));
-    return Dashboard.start(settings, "127.0.0.1", Optional.empty(), List::of);
+    return Dashboard.start(
+        settings, "127.0.0.1", Optional.empty(), AllowedAccounts.own(), List::of);
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.cusinart.api.JobOptions;
 import io.cusinart.api.Stages;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,6 +59,7 @@ final class StragglerTest {
         new DashboardSettings("127.0.0.1", 0, List.of()),
         "127.0.0.1",
         Optional.empty(),
+        AllowedAccounts.own(),
         () -> List.of(worker.self().address()));
   }
 

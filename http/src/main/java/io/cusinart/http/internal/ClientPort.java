@@ -1,5 +1,7 @@
 package io.cusinart.http.internal;
 
+import io.cusinart.core.security.AccountGuard;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MemoryBudget;
 import io.netty.channel.Channel;
@@ -16,9 +18,15 @@ public final class ClientPort {
   private final ClientRegistry registry;
   private final MemoryBudget.Buffers account;
   private final ConnectionSettings settings;
+  private final AllowedAccounts allowed;
   private final AtomicInteger connections = new AtomicInteger();
 
-  ClientPort(ClientRegistry registry, MemoryBudget.Buffers account, ConnectionSettings settings) {
+  ClientPort(
+      ClientRegistry registry,
+      MemoryBudget.Buffers account,
+      ConnectionSettings settings,
+      AllowedAccounts allowed) {
+    this.allowed = allowed;
     this.registry = registry;
     this.account = account;
     this.settings = settings;
@@ -33,15 +41,22 @@ public final class ClientPort {
     ClientRegistry registry = ClientRegistry.of(node);
     MemoryBudget.Buffers account = registry.accountOf(service);
     var _ = new ClientRestartGuard(service, () -> registry.countConnections(account)).addTo(node);
-    return new ClientPort(registry, account, ConnectionSettings.from(node.config()));
+    return new ClientPort(
+        registry, account, ConnectionSettings.from(node.config()), AllowedAccounts.of(node));
   }
 
   /** Creates a port with the default settings in a process that is not a node. */
   public static ClientPort standalone() {
+    return standalone(AllowedAccounts.own());
+  }
+
+  /** Like {@link #standalone()}, for these accounts. */
+  public static ClientPort standalone(AllowedAccounts allowed) {
     var registry =
         new ClientRegistry(
             MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory()), FileDescriptors.forClients());
-    return new ClientPort(registry, registry.accountOf("clients"), ConnectionSettings.defaults());
+    return new ClientPort(
+        registry, registry.accountOf("clients"), ConnectionSettings.defaults(), allowed);
   }
 
   /** Returns a port with the same account and another stall timeout, to use in place of this. */
@@ -49,7 +64,13 @@ public final class ClientPort {
     return new ClientPort(
         registry,
         account,
-        new ConnectionSettings(settings.idleTimeout(), timeout, settings.allowedHosts()));
+        new ConnectionSettings(settings.idleTimeout(), timeout, settings.allowedHosts()),
+        allowed);
+  }
+
+  /** Returns the handler for the listening channel of a port that has no other authentication. */
+  public AccountGuard guardAccounts(AccountGuard.Reply reply) {
+    return new AccountGuard(allowed, reply);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.cusinart.http.internal;
 
+import io.cusinart.core.security.HttpRefusal;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
@@ -57,14 +58,19 @@ public final class HttpClients {
   /**
    * Returns the transport for the server. It sees each connection when it is accepted; Vert.x
    * reports one only after its first request or its TLS handshake.
+   *
+   * @param checksAccounts whether the port has no other authentication
    */
-  public Transport transport() {
+  public Transport transport(boolean checksAccounts) {
     var nio =
         new NioTransport() {
           @Override
           public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean domain) {
             return () -> {
               var listening = new NioServerSocketChannel();
+              if (checksAccounts) {
+                listening.pipeline().addLast(port.guardAccounts(HttpRefusal::encode));
+              }
               listening.pipeline().addLast(new AcceptHandler());
               return listening;
             };

@@ -7,6 +7,7 @@ import static io.cusinart.http.internal.ExchangeState.UNUSED;
 import static io.cusinart.http.internal.ExchangeState.WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.services.MemoryBudget;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -56,7 +57,11 @@ final class ClientPortTest {
   }
 
   private ClientPort port(String service) {
-    return new ClientPort(registry, registry.accountOf(service), ConnectionSettings.defaults());
+    return new ClientPort(
+        registry,
+        registry.accountOf(service),
+        ConnectionSettings.defaults(),
+        AllowedAccounts.own());
   }
 
   private Client connect(ClientPort port, ExchangeState state, int max) {

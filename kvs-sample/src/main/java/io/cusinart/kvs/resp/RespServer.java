@@ -166,8 +166,14 @@ public final class RespServer implements AutoCloseable {
   }
 
   private Channel bind(RespSettings settings) {
+    var bootstrap = new ServerBootstrap();
+    if (trustsClients()) {
+      bootstrap.handler(
+          port.guardAccounts((_, reason) ->
+              Unpooled.copiedBuffer("-DENIED " + reason + "\r\n", StandardCharsets.US_ASCII)));
+    }
     ChannelFuture bound =
-        new ServerBootstrap()
+        bootstrap
             .group(group)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
@@ -196,11 +202,16 @@ public final class RespServer implements AutoCloseable {
     return bound.channel();
   }
 
+  /** Tests if clients need neither a certificate nor a password. */
+  private boolean trustsClients() {
+    return tls.isEmpty() && !context.needsPassword();
+  }
+
   private void accept(SocketChannel channel) {
     var _ = channels.add(channel);
     tls.ifPresent(engines -> channel.pipeline().addLast(new SslHandler(engines.get())));
     RespSettings settings = context.settings();
-    boolean trusted = tls.isEmpty() && !context.needsPassword();
+    boolean trusted = trustsClients();
     Optional<ClientConnection> admitted =
         port.admit(channel, maxConnections, trusted ? ExchangeState.UNUSED : ExchangeState.IDLE);
     if (admitted.isEmpty()) {

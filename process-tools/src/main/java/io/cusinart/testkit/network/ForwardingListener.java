@@ -9,12 +9,14 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /** Forwards connections to a port, each over the link that belongs to its client. Thread-safe. */
 final class ForwardingListener {
 
   private final InetSocketAddress target;
   private final InetSocketAddress address;
+  private final Predicate<Socket> admits;
   private final IntFunction<Links> links;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private volatile Listening listening;
@@ -28,10 +30,13 @@ final class ForwardingListener {
    * Starts to accept connections.
    *
    * @param port the port to listen at; 0 for a free one
+   * @param admits tests if an accepted connection may be forwarded
    * @param links returns the link of a connection, given the port of its client
    */
-  ForwardingListener(InetSocketAddress target, int port, IntFunction<Links> links) {
+  ForwardingListener(
+      InetSocketAddress target, int port, Predicate<Socket> admits, IntFunction<Links> links) {
     this.target = target;
+    this.admits = admits;
     this.links = links;
     try {
       this.listening = listen(port);
@@ -94,6 +99,10 @@ final class ForwardingListener {
     try {
       while (true) {
         Socket client = socket.accept();
+        if (!admits.test(client)) {
+          reset(client);
+          continue;
+        }
         sockets.add(client);
         Links both = links.apply(client.getPort());
         var server = new Socket();

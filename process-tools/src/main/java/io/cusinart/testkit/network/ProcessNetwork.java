@@ -3,6 +3,7 @@ package io.cusinart.testkit.network;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 
 /**
  * The network between processes on this machine. Connections that lead through {@linkplain #doorTo
@@ -25,13 +27,20 @@ public final class ProcessNetwork implements AutoCloseable {
   private final Map<String, Long> processes = new ConcurrentHashMap<>();
   private final Map<NodePair, NetworkLink> links = new ConcurrentHashMap<>();
   private final boolean supported;
+  private final Predicate<Socket> admits;
 
-  /** Creates a network without relays. */
-  public ProcessNetwork() {
-    this(isSupported());
+  /**
+   * Creates a network without relays.
+   *
+   * @param admits tests if a relay may forward an accepted connection. A node cannot check the
+   *     account of a client whose connection comes from a relay
+   */
+  public ProcessNetwork(Predicate<Socket> admits) {
+    this(isSupported(), admits);
   }
 
-  ProcessNetwork(boolean supported) {
+  ProcessNetwork(boolean supported, Predicate<Socket> admits) {
+    this.admits = admits;
     this.supported = supported;
   }
 
@@ -63,7 +72,7 @@ public final class ProcessNetwork implements AutoCloseable {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), target);
     relays
         .computeIfAbsent(place, _ -> new CopyOnWriteArrayList<>())
-        .add(new ForwardingListener(address, port, from -> linksOf(from, port, place)));
+        .add(new ForwardingListener(address, port, admits, from -> linksOf(from, port, place)));
   }
 
   /** Sets the process that currently runs the node of this name. */

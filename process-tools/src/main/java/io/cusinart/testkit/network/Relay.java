@@ -14,7 +14,7 @@ public final class Relay implements AutoCloseable {
 
   private Relay(InetSocketAddress target) {
     this.listener =
-        new ForwardingListener(target, 0, _ -> new ForwardingListener.Links(link, link));
+        new ForwardingListener(target, 0, _ -> true, _ -> new ForwardingListener.Links(link, link));
   }
 
   /**

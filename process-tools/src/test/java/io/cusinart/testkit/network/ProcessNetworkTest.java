@@ -9,7 +9,7 @@ final class ProcessNetworkTest {
 
   @Test
   void faultThatWouldHaveNoEffectIsRefused() {
-    try (var network = new ProcessNetwork(false)) {
+    try (var network = new ProcessNetwork(false, _ -> true)) {
       assertThatThrownBy(() -> network.cut("a", "b")).hasMessageContaining("/proc");
       assertThatThrownBy(() -> network.cutOneWay("a", "b")).hasMessageContaining("/proc");
       assertThatThrownBy(() -> network.slow("a", "b", Duration.ofSeconds(1)))

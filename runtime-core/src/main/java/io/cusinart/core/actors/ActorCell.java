@@ -6,6 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.actors.ActorEnvelope.Letter;
 import io.cusinart.core.actors.ActorMailbox.Origin;
 import io.cusinart.core.internal.mailbox.SimulatedTime;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerId;
@@ -237,7 +238,12 @@ final class ActorCell<M> implements ActorLink.Listener {
     }
     if (!(node.scheduler() instanceof SimulatedTime)) {
       var bound =
-          new LineServer(name, StablePort.bind(node, name, preferred), node.scheduler(), session);
+          new LineServer(
+              name,
+              StablePort.bind(node, name, preferred),
+              AllowedAccounts.of(node),
+              node.scheduler(),
+              session);
       server = bound;
       node.publishAddress(name, bound.address());
       readiness.whenReadyForClients(bound::start);

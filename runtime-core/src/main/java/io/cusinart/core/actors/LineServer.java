@@ -1,10 +1,13 @@
 package io.cusinart.core.actors;
 
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.services.Scheduler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -21,15 +24,21 @@ final class LineServer {
 
   private final String name;
   private final ServerSocket socket;
+  private final AllowedAccounts accounts;
   private final Scheduler scheduler;
   private final Consumer<LineConnection> session;
   private final Set<LineConnection> clients = ConcurrentHashMap.newKeySet();
   private final Semaphore lingering = new Semaphore(MAX_CLIENTS);
 
   LineServer(
-      String name, ServerSocket socket, Scheduler scheduler, Consumer<LineConnection> session) {
+      String name,
+      ServerSocket socket,
+      AllowedAccounts accounts,
+      Scheduler scheduler,
+      Consumer<LineConnection> session) {
     this.name = name;
     this.socket = socket;
+    this.accounts = accounts;
     this.scheduler = scheduler;
     this.session = session;
   }
@@ -45,10 +54,11 @@ final class LineServer {
   private void acceptAll() {
     try {
       while (!socket.isClosed()) {
-        var client = new LineSocket(socket.accept(), scheduler, lingering);
+        Socket accepted = socket.accept();
+        var client = new LineSocket(accepted, scheduler, lingering);
         if (clients.size() < MAX_CLIENTS) {
           clients.add(client);
-          scheduler.execute(() -> serve(client));
+          scheduler.execute(() -> serve(client, accepted));
         } else {
           client.send(
               "ERROR this node has %s clients, its limit; try another".formatted(MAX_CLIENTS));
@@ -63,9 +73,13 @@ final class LineServer {
     }
   }
 
-  private void serve(LineConnection client) {
+  private void serve(LineConnection client, Socket accepted) {
     try {
-      if (!socket.isClosed()) {
+      Optional<String> refusal =
+          AllowedAccounts.appliesTo(address()) ? accounts.refusalOf(accepted) : Optional.empty();
+      if (refusal.isPresent()) {
+        client.send("ERROR " + refusal.get());
+      } else if (!socket.isClosed()) {
         session.accept(client);
       }
     } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError failure) {

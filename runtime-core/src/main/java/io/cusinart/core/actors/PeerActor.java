@@ -1,6 +1,7 @@
 package io.cusinart.core.actors;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
 import io.cusinart.core.services.PeerId;
@@ -189,8 +190,9 @@ public abstract class PeerActor<M> implements NodePlugin, Executor {
   }
 
   /**
-   * Accepts clients such as {@code nc} at a TCP port, without authentication. Call it once, in
-   * {@link #onStart}; the node then prints the address. A simulated node opens no port.
+   * Accepts clients such as {@code nc} at a TCP port. Call it once, in {@link #onStart}; the node
+   * then prints the address. A simulated node opens no port. A loopback address serves only the
+   * {@link AllowedAccounts}, and any other address serves everybody, without authentication.
    *
    * @param host the address to listen on, such as {@code 127.0.0.1}
    * @param port the preferred port, or 0 for any. The nodes of {@code cusinart up} use consecutive

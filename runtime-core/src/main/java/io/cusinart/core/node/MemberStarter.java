@@ -2,6 +2,7 @@ package io.cusinart.core.node;
 
 import com.typesafe.config.Config;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.artery.ArteryAccountCheck;
 import io.cusinart.core.artery.ArteryTls;
 import io.cusinart.core.internal.heartbeats.HeartbeatConfig;
 import io.cusinart.core.joining.ClusterDiscovery;
@@ -12,7 +13,9 @@ import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.transport.StreamManager;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
@@ -88,13 +91,12 @@ final class MemberStarter implements IncarnationStarter {
                       dependencies.identity(),
                       streams.advertised().getPort())));
       ActorSystem<NodeGuardian.Command> system =
-          ActorSystem.create(
+          startSystem(
               NodeGuardian.create(
                   new NodeGuardian.NodeParts(
                       dependencies, state.nodes(), streams, state.diagnostics(), state.leases()),
                   this::onStarted,
                   progress),
-              settings.cluster(),
               ArteryTls.setup(
                   dependencies.identity(),
                   streams.audit(),
@@ -116,6 +118,19 @@ final class MemberStarter implements IncarnationStarter {
                       settings.kernel().transport().actorPort(),
                       unbindable.getMessage())));
     }
+  }
+
+  /** Starts an actor system whose port checks certificates, or else the accounts of its peers. */
+  private ActorSystem<NodeGuardian.Command> startSystem(
+      Behavior<NodeGuardian.Command> guardian, ActorSystemSetup setup) {
+    if (state.dependencies().identity().isPresent()) {
+      return ActorSystem.create(guardian, settings.cluster(), setup);
+    }
+    var check = new ArteryAccountCheck(state.dependencies().accounts());
+    ActorSystem<NodeGuardian.Command> system =
+        ActorSystem.create(guardian, settings.cluster(), setup.withSetup(check));
+    check.requireInstalled(system::terminate);
+    return system;
   }
 
   private void onStarted(Incarnation.Components components, Cluster cluster) {

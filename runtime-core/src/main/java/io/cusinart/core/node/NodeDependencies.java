@@ -5,6 +5,7 @@ import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.scheduling.TaskScheduler;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.PluginOptions;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
  *     tests
  * @param loader class loader of the application
  * @param identity TLS identity of this node; empty without TLS
+ * @param accounts the accounts that may use ports without authentication
  * @param live settings that may change while the node runs
  */
 record NodeDependencies(
@@ -41,6 +43,7 @@ record NodeDependencies(
     Function<Options, TaskStateMachine> stateMachines,
     ClassLoader loader,
     Optional<TlsIdentity> identity,
+    AllowedAccounts accounts,
     LiveSettings live) {
 
   /**
@@ -86,6 +89,7 @@ record NodeDependencies(
         stateMachines,
         loader,
         identity,
+        AllowedAccounts.of(settings),
         live);
   }
 

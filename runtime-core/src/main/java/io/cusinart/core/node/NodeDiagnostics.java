@@ -20,7 +20,7 @@ import io.cusinart.core.membership.Suspicion;
 import io.cusinart.core.operator.EventsRequestHandler;
 import io.cusinart.core.operator.OperatorService;
 import io.cusinart.core.probes.HealthServer;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Peers;
@@ -77,12 +77,11 @@ final class NodeDiagnostics implements AutoCloseable {
    * @throws io.cusinart.api.RuntimeFailure.Invalid if the port for probes cannot be bound
    */
   NodeDiagnostics(
-      LiveSettings live,
+      NodeDependencies dependencies,
       Optional<DataDirectory> data,
-      Optional<TlsIdentity> identity,
       OperatorService operators,
-      Metrics applicationMetrics,
       Supplier<Optional<String>> outsideReason) {
+    LiveSettings live = dependencies.live();
     InstantSource clock = InstantSource.system();
     NodeSettings settings = live.now();
     this.node = settings.name().value();
@@ -97,7 +96,7 @@ final class NodeDiagnostics implements AutoCloseable {
     this.runner =
         HealthCheckRunner.start(
             () -> live.kernel().health().conditions(),
-            checks.createChecks(data, identity, others, operators::utilization));
+            checks.createChecks(data, dependencies.identity(), others, operators::utilization));
     this.client = !settings.worker();
     if (client) {
       var _ = runner.add(checks.workers());
@@ -107,7 +106,8 @@ final class NodeDiagnostics implements AutoCloseable {
     runner.onChange(new HealthIssueLogger(node, LOG, System::nanoTime));
     live.configurators().onChange(this::recordSettingChange);
     try {
-      this.probeServer = startProbeServer(settings.kernel().health().http());
+      this.probeServer =
+          startProbeServer(settings.kernel().health().http(), dependencies.accounts());
     } catch (RuntimeException failed) {
       runner.close();
       events.close();
@@ -115,7 +115,8 @@ final class NodeDiagnostics implements AutoCloseable {
     }
     this.metrics =
         new NodeMetrics(
-            probeServer.map(HealthServer::metrics).orElse(Metrics.NONE), applicationMetrics);
+            probeServer.map(HealthServer::metrics).orElse(Metrics.NONE),
+            dependencies.registries().metrics());
     this.pauses = CollectionPauses.watch(LONG_PAUSE, this::recordPause);
     var _ =
         metrics()
@@ -160,11 +161,11 @@ final class NodeDiagnostics implements AutoCloseable {
     return metrics.registry();
   }
 
-  private Optional<HealthServer> startProbeServer(HttpSettings settings) {
+  private Optional<HealthServer> startProbeServer(HttpSettings settings, AllowedAccounts accounts) {
     if (!settings.enabled()) {
       return Optional.empty();
     }
-    HealthServer server = HealthServer.start(settings, this::probeIssues);
+    HealthServer server = HealthServer.start(settings, accounts, this::probeIssues);
     LOG.info("Health probes are served at [http:/{}/ready]", server.address());
     return Optional.of(server);
   }

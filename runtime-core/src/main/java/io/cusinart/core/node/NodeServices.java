@@ -21,6 +21,7 @@ import io.cusinart.core.internal.restarts.RestartService;
 import io.cusinart.core.internal.seeds.AddressProbe;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.peers.NodePeers;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.Admin;
@@ -103,6 +104,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
     registry.provideBuiltIn(Configurators.class, rejoinState.live().configurators());
     registry.provideBuiltIn(NodeControl.class, control());
     rejoinState.identity().ifPresent(each -> registry.provideBuiltIn(TlsIdentity.class, each));
+    registry.provideBuiltIn(AllowedAccounts.class, rejoinState.dependencies().accounts());
     registry.provideBuiltIn(NodeMemory.class, memory);
     registry.provideBuiltIn(
         AddressProbe.class, new NetworkProbe(rejoinState.settings(), rejoinState.streams()));

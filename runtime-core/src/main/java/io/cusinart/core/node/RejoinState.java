@@ -28,7 +28,6 @@ import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.core.settings.TransportSettings;
 import io.cusinart.core.transport.StreamManager;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,14 +101,7 @@ final class RejoinState {
     this.operators = OperatorService.create(streams, router);
     this.handover = new NodeHandover(operators.admin());
     try {
-      this.diagnostics =
-          new NodeDiagnostics(
-              dependencies.live(),
-              data,
-              dependencies.identity(),
-              operators,
-              dependencies.registries().metrics(),
-              () -> outsideReason());
+      this.diagnostics = new NodeDiagnostics(dependencies, data, operators, () -> outsideReason());
     } catch (RuntimeException failed) {
       streams.close();
       data.ifPresent(DataDirectory::close);
@@ -190,12 +182,9 @@ final class RejoinState {
 
   private StreamManager startStreams(int port) {
     try {
-      TransportSettings transport = settings.kernel().transport();
-      Optional<TlsIdentity> identity = dependencies.identity();
       StreamManager started =
-          settings.worker()
-              ? StreamManager.start(transport, settings.bindHost(), port, identity)
-              : StreamManager.startForClient(transport, settings.bindHost(), port, identity);
+          StreamManager.startForNode(
+              settings, port, dependencies.identity(), dependencies.accounts());
       if (!settings.bind().isEmpty()) {
         started.advertise(settings.host());
       }

@@ -244,6 +244,8 @@ public final class OperatorClient implements AutoCloseable {
     return switch (cause) {
       case RuntimeFailure known -> known;
       case NoReplyException late -> late;
+      case NegotiationFailure refused when refused.isAccountRefused() ->
+          new RuntimeFailure.Invalid(String.valueOf(refused.getMessage()));
       case NegotiationFailure none ->
           new RuntimeFailure.Unavailable(
               "no node answers at %s (%s); %s".formatted(node, none.getMessage(), adviceOn(none)),

@@ -2,6 +2,9 @@ package io.cusinart.core.probes;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.probes.HealthPages.Page;
+import io.cusinart.core.security.AccountGuard;
+import io.cusinart.core.security.AllowedAccounts;
+import io.cusinart.core.security.HttpRefusal;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.settings.HttpSettings;
@@ -68,14 +71,17 @@ public final class HealthServer implements AutoCloseable {
   private final Set<Channel> connections = new LinkedHashSet<>();
 
   private HealthServer(
-      HttpSettings settings, Supplier<List<HealthIssue>> reasons, Duration timeout) {
+      HttpSettings settings,
+      AllowedAccounts accounts,
+      Supplier<List<HealthIssue>> reasons,
+      Duration timeout) {
     this.reasons = reasons;
     this.timeout = timeout;
     this.group =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("cusinart-http", true), NioIoHandler.newFactory());
     try {
-      this.serverChannel = bind(new InetSocketAddress(settings.host(), settings.port()));
+      this.serverChannel = bind(new InetSocketAddress(settings.host(), settings.port()), accounts);
     } catch (RuntimeException failed) {
       close();
       throw failed;
@@ -88,20 +94,25 @@ public final class HealthServer implements AutoCloseable {
    * @param reasons supplies the current health issues; must not block
    * @throws RuntimeFailure.Invalid if the address cannot be bound
    */
-  public static HealthServer start(HttpSettings settings, Supplier<List<HealthIssue>> reasons) {
-    return start(settings, reasons, TIMEOUT);
+  public static HealthServer start(
+      HttpSettings settings, AllowedAccounts accounts, Supplier<List<HealthIssue>> reasons) {
+    return start(settings, accounts, reasons, TIMEOUT);
   }
 
   static HealthServer start(
-      HttpSettings settings, Supplier<List<HealthIssue>> reasons, Duration timeout) {
-    return new HealthServer(settings, reasons, timeout);
+      HttpSettings settings,
+      AllowedAccounts accounts,
+      Supplier<List<HealthIssue>> reasons,
+      Duration timeout) {
+    return new HealthServer(settings, accounts, reasons, timeout);
   }
 
-  private Channel bind(InetSocketAddress wanted) {
+  private Channel bind(InetSocketAddress wanted, AllowedAccounts accounts) {
     ChannelFuture done =
         new ServerBootstrap()
             .group(group)
             .channel(NioServerSocketChannel.class)
+            .handler(new AccountGuard(accounts, HttpRefusal::encode))
             // A client that shuts down its output after the request still gets the metrics.
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(

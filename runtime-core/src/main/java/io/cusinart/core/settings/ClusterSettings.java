@@ -2,6 +2,7 @@ package io.cusinart.core.settings;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Settings for forming, joining and leaving a cluster. Immutable.
@@ -13,6 +14,8 @@ import java.time.Duration;
  * @param leaveOnExit whether the node is closed when its JVM is stopped
  * @param removeAfter the silence after which a member is removed
  * @param bind the address on which the node listens for other members; empty for its host
+ * @param allowedAccounts the other accounts of this machine that may use ports without
+ *     authentication, as names or user IDs
  */
 public record ClusterSettings(
     Duration formAfter,
@@ -20,7 +23,8 @@ public record ClusterSettings(
     int size,
     boolean leaveOnExit,
     Duration removeAfter,
-    String bind) {
+    String bind,
+    List<String> allowedAccounts) {
   private static final Duration DEFAULT_REMOVE_AFTER = Duration.ofSeconds(20);
   private static final Duration MAX_REMOVE_AFTER = Duration.ofHours(1);
 
@@ -38,12 +42,13 @@ public record ClusterSettings(
     SettingValidation.between("cusinart.cluster.size", size, 0, MAX_SIZE);
     SettingValidation.positiveUpTo("cusinart.cluster.remove-after", removeAfter, MAX_REMOVE_AFTER);
     bind = HostName.normalize(bind);
+    allowedAccounts = List.copyOf(allowedAccounts);
   }
 
   /** Creates the settings of a node that listens on the address at which it is reached. */
   public ClusterSettings(
       Duration formAfter, boolean comeBack, int size, boolean leaveOnExit, Duration removeAfter) {
-    this(formAfter, comeBack, size, leaveOnExit, removeAfter, "");
+    this(formAfter, comeBack, size, leaveOnExit, removeAfter, "", List.of());
   }
 
   /** Creates settings with which a silent member is removed after 20 s. */
@@ -70,22 +75,32 @@ public record ClusterSettings(
    * it.
    */
   public ClusterSettings withComeBack(boolean newComeBack) {
-    return new ClusterSettings(formAfter, newComeBack, size, leaveOnExit, removeAfter, bind);
+    return new ClusterSettings(
+        formAfter, newComeBack, size, leaveOnExit, removeAfter, bind, allowedAccounts);
   }
 
   ClusterSettings withBind(String newBind) {
-    return new ClusterSettings(formAfter, comeBack, size, leaveOnExit, removeAfter, newBind);
+    return new ClusterSettings(
+        formAfter, comeBack, size, leaveOnExit, removeAfter, newBind, allowedAccounts);
+  }
+
+  /** Returns a copy that admits these accounts, in addition to that of the node and root. */
+  public ClusterSettings withAllowedAccounts(List<String> newAccounts) {
+    return new ClusterSettings(
+        formAfter, comeBack, size, leaveOnExit, removeAfter, bind, newAccounts);
   }
 
   /** Returns a copy with this number of workers. */
   public ClusterSettings withSize(int newSize) {
-    return new ClusterSettings(formAfter, comeBack, newSize, leaveOnExit, removeAfter, bind);
+    return new ClusterSettings(
+        formAfter, comeBack, newSize, leaveOnExit, removeAfter, bind, allowedAccounts);
   }
 
   /**
    * Returns a copy. If {@code newLeaveOnExit} is true, the node is closed when its JVM is stopped.
    */
   public ClusterSettings withLeaveOnExit(boolean newLeaveOnExit) {
-    return new ClusterSettings(formAfter, comeBack, size, newLeaveOnExit, removeAfter, bind);
+    return new ClusterSettings(
+        formAfter, comeBack, size, newLeaveOnExit, removeAfter, bind, allowedAccounts);
   }
 }

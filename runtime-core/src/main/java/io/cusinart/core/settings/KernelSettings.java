@@ -15,7 +15,9 @@ public record KernelSettings(
 
   static KernelSettings from(Config root) {
     return new KernelSettings(
-        ClusterSettings.from(root.getConfig("cluster")).withBind(root.getString("node.bind")),
+        ClusterSettings.from(root.getConfig("cluster"))
+            .withBind(root.getString("node.bind"))
+            .withAllowedAccounts(root.getStringList("node.allowed-accounts")),
         SchedulingSettings.from(root.getConfig("scheduling")),
         ExecutionSettings.from(root.getConfig("execution")),
         HealthSettings.from(root.getConfig("health")),

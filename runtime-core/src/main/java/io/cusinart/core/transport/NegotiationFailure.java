@@ -1,5 +1,6 @@
 package io.cusinart.core.transport;
 
+import io.cusinart.core.security.AllowedAccounts;
 import java.util.concurrent.CompletionException;
 
 /** Thrown when a stream could not be opened. */
@@ -40,6 +41,12 @@ public final class NegotiationFailure extends RuntimeException {
   /** Tests if the peer has answered that it does not use the requested protocol. */
   public boolean isProtocolMissing() {
     return protocolMissing;
+  }
+
+  /** Tests if the peer has refused the account of this process, so that a retry is useless. */
+  public boolean isAccountRefused() {
+    return kind == Kind.STREAM_REFUSED
+        && String.valueOf(getMessage()).endsWith(AllowedAccounts.SETTING);
   }
 
   /** Returns the reason why no stream could be opened. */

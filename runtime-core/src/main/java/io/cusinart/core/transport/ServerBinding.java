@@ -1,11 +1,15 @@
 package io.cusinart.core.transport;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.security.AccountGuard;
+import io.cusinart.core.security.AllowedAccounts;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +25,7 @@ final class ServerBinding {
   private static final long RETRY_DELAY_MILLIS = 50;
 
   private final EventLoopGroup group;
+  private final Optional<AllowedAccounts> accounts;
   private final Consumer<Channel> accepted;
   private volatile InetSocketAddress address;
   private volatile Channel bound;
@@ -30,10 +35,17 @@ final class ServerBinding {
    * Listens at this address. Blocks until the port is bound.
    *
    * @param port the port; 0 for a free one
+   * @param accounts the accounts that may connect; empty if certificates decide that
    * @param accepted initializes the pipeline of each accepted connection
    * @throws RuntimeFailure.Invalid if the address cannot be bound
    */
-  ServerBinding(EventLoopGroup group, String host, int port, Consumer<Channel> accepted) {
+  ServerBinding(
+      EventLoopGroup group,
+      String host,
+      int port,
+      Optional<AllowedAccounts> accounts,
+      Consumer<Channel> accepted) {
+    this.accounts = accounts;
     this.group = group;
     this.accepted = accepted;
     this.bound = bind(new InetSocketAddress(host, port));
@@ -50,6 +62,7 @@ final class ServerBinding {
                     accepted.accept(channel);
                   }
                 });
+    accounts.ifPresent(each -> bootstrap.handler(new AccountGuard(each, ServerBinding::refusal)));
     ChannelFuture done = bootstrap.bind(wanted).awaitUninterruptibly();
     if (!done.isSuccess()) {
       throw new RuntimeFailure.Invalid(
@@ -60,6 +73,11 @@ final class ServerBinding {
                   String.valueOf(done.cause().getMessage())));
     }
     return done.channel();
+  }
+
+  /** Refuses the stream that the first bytes of a connection ask for. */
+  private static ByteBuf refusal(ByteBuf request, String reason) {
+    return FrameEncoder.text(request.alloc(), FrameKind.REFUSE, reason);
   }
 
   InetSocketAddress address() {

@@ -1,13 +1,16 @@
 package io.cusinart.core.transport;
 
 import io.cusinart.api.NodeId;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.security.AuditLog;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.settings.HostPort;
+import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.TransportSettings;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -21,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -73,6 +77,7 @@ public final class StreamManager implements AutoCloseable {
       Optional<String> host,
       int port,
       Optional<TlsIdentity> identity,
+      AllowedAccounts accounts,
       boolean ofWorker) {
     this.settings = settings;
     if (ofWorker) {
@@ -97,12 +102,11 @@ public final class StreamManager implements AutoCloseable {
         new ConnectionPools(
             () -> settings().pool().connectionsPerPeer(),
             (peer, pool) -> connector.connect(peer, pool, settings().pool()));
+    Optional<AllowedAccounts> checked = Optional.of(accounts).filter(_ -> identity.isEmpty());
+    Consumer<Channel> accepted = channel -> pipelines.initialize(channel, null);
     try {
       this.listening =
-          host.map(each ->
-                  new ServerBinding(
-                      group, each, port, channel -> pipelines.initialize(channel, null)))
-              .orElse(null);
+          host.map(each -> new ServerBinding(group, each, port, checked, accepted)).orElse(null);
     } catch (RuntimeException failed) {
       var _ = group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       throw failed;
@@ -118,14 +122,19 @@ public final class StreamManager implements AutoCloseable {
    */
   public static StreamManager start(
       TransportSettings settings, String host, int port, Optional<TlsIdentity> identity) {
-    return new StreamManager(settings, Optional.of(host), port, identity, true);
+    return new StreamManager(
+        settings, Optional.of(host), port, identity, AllowedAccounts.own(), true);
   }
 
-  /** Starts the manager of a client, which avoids native libraries if the JVM warns of them. */
-  public static StreamManager startForClient(
-      TransportSettings settings, String host, int port, Optional<TlsIdentity> identity) {
-    loadNetty();
-    return new StreamManager(settings, Optional.of(host), port, identity, false);
+  /** Starts the manager of a node. That of a client avoids native libraries if the JVM warns. */
+  public static StreamManager startForNode(
+      NodeSettings node, int port, Optional<TlsIdentity> identity, AllowedAccounts accounts) {
+    if (!node.worker()) {
+      loadNetty();
+    }
+    TransportSettings settings = node.kernel().transport();
+    return new StreamManager(
+        settings, Optional.of(node.bindHost()), port, identity, accounts, node.worker());
   }
 
   /** Initializes Netty ahead of a client's start, which waits for that. Blocks. */
@@ -147,7 +156,7 @@ public final class StreamManager implements AutoCloseable {
   public static StreamManager clientOnly(
       TransportSettings settings, Optional<TlsIdentity> identity) {
     loadNetty();
-    return new StreamManager(settings, Optional.empty(), 0, identity, false);
+    return new StreamManager(settings, Optional.empty(), 0, identity, AllowedAccounts.own(), false);
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import io.cusinart.core.security.AllowedAccounts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -47,7 +48,12 @@ final class LineSocketTest {
   private Socket connectTo(Consumer<LineConnection> session) throws IOException {
     var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     var server =
-        new LineServer("test", socket, cluster.nodes().getFirst().services().scheduler(), session);
+        new LineServer(
+            "test",
+            socket,
+            AllowedAccounts.own(),
+            cluster.nodes().getFirst().services().scheduler(),
+            session);
     servers.add(server);
     server.start();
     return new Socket(socket.getInetAddress(), socket.getLocalPort());

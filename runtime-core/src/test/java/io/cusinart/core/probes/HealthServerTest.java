@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.settings.HttpSettings;
 import java.io.IOException;
@@ -30,7 +31,7 @@ final class HealthServerTest {
 
   private List<HealthIssue> reasons = List.of();
   private final HttpClient client = HttpClient.newHttpClient();
-  private HealthServer server = HealthServer.start(FREE, () -> reasons);
+  private HealthServer server = HealthServer.start(FREE, AllowedAccounts.own(), () -> reasons);
 
   @AfterEach
   void close() {
@@ -113,7 +114,7 @@ final class HealthServerTest {
   @Test
   void slowProbeClientsAreDisconnected() throws IOException {
     server.close();
-    server = HealthServer.start(FREE, () -> reasons, Duration.ofSeconds(1));
+    server = HealthServer.start(FREE, AllowedAccounts.own(), () -> reasons, Duration.ofSeconds(1));
     try (Socket silent = connect();
         Socket slow = connect()) {
       assertThat(send(slow, "GET /rea")).isEmpty();
@@ -148,7 +149,7 @@ final class HealthServerTest {
   void occupiedProbePortIsReportedInOneLine() {
     HttpSettings taken = FREE.at(server.address().getPort());
 
-    assertThatThrownBy(() -> HealthServer.start(taken, () -> reasons))
+    assertThatThrownBy(() -> HealthServer.start(taken, AllowedAccounts.own(), () -> reasons))
         .isInstanceOf(RuntimeFailure.Invalid.class)
         .hasMessageContainingAll(
             "cannot listen on 127.0.0.1:" + taken.port(),

@@ -1,6 +1,7 @@
 package io.cusinart.testkit.junit;
 
 import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.testkit.network.ProcessNetwork;
 import io.cusinart.testkit.process.FreePorts;
@@ -52,7 +53,7 @@ final class WorkerProcesses implements AutoCloseable {
   private final Optional<Path> data;
 
   private final ProcessGroup group = ProcessGroup.open();
-  private final ProcessNetwork network = new ProcessNetwork();
+  private final ProcessNetwork network = new ProcessNetwork(AllowedAccounts.own()::admits);
   private final Map<String, NodePorts> nodePorts = new TreeMap<>();
   private final Map<String, JavaProcess> processes = new HashMap<>();
   private final Set<String> paused = new HashSet<>();

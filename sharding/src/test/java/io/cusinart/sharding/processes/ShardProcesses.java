@@ -51,7 +51,7 @@ final class ShardProcesses implements AutoCloseable {
     Iterator<Integer> free = FreePorts.pick(4 * MAX_NODES).iterator();
     for (int node = 1; node <= MAX_NODES; node++) {
       var own = new Ports(free.next(), free.next(), free.next(), free.next());
-      var network = new ProcessNetwork();
+      var network = new ProcessNetwork(_ -> true);
       network.doorTo(nameOf(node), own.node, own.nodeRelay);
       network.doorTo(nameOf(node), own.actors, own.actorsRelay);
       network.refuse(nameOf(node));

@@ -1,6 +1,7 @@
 package io.cusinart.core.internal.client;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.security.AllowedAccounts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,9 @@ public record ClusterFinder(
   public interface Ups {
     /** Tests if one runs in this directory. */
     boolean runsIn(Path directory);
+
+    /** Tests if one runs in this directory, and its nodes belong to another account. */
+    boolean isForeign(Path directory);
 
     /** Tests if one was killed in this directory. */
     boolean wasKilledIn(Path directory);
@@ -51,10 +55,16 @@ public record ClusterFinder(
   /**
    * The default address of a service's server.
    *
-   * @param isFirst whether it precedes the {@code up} in the working directory
    * @param listens tests if an address accepts connections
+   * @param isForeign tests if another account listens at an address
    */
-  public record Preset(String address, boolean isFirst, Predicate<String> listens) {}
+  public record Preset(String address, Predicate<String> listens, Predicate<String> isForeign) {
+
+    /** Creates the preset at an address of this machine. */
+    public Preset(String address, Predicate<String> listens) {
+      this(address, listens, each -> AllowedAccounts.isAnyForeign(List.of(each)));
+    }
+  }
 
   /** Returns the finder of the current user and working directory. */
   public static ClusterFinder ofUser() {
@@ -82,17 +92,21 @@ public record ClusterFinder(
   /** Like {@link #find}, but a node's console in the default directory counts as an {@code up}. */
   public Choice findConsole(
       @Nullable String at, @Nullable Path directory, Predicate<Path> hasConsole) {
-    boolean isLocal = directory == null && !profileNamed && hasConsole.test(local);
+    boolean isLocal =
+        directory == null && !profileNamed && hasConsole.test(local) && !ups.isForeign(local);
     return find(at, isLocal ? local : directory, null);
   }
 
+  private boolean runsHere() {
+    return ups.runsIn(local) && !ups.isForeign(local);
+  }
+
   private boolean uses(Preset preset) {
-    boolean runsHere = ups.runsIn(local);
-    if (profileNamed || (runsHere && !preset.isFirst())) {
+    if (profileNamed || runsHere() || preset.isForeign().test(preset.address())) {
       return false;
     }
     boolean hasAlternative =
-        runsHere || !ups.running().isEmpty() || findProfile().isPresent() || ups.wasKilledIn(local);
+        !ups.running().isEmpty() || findProfile().isPresent() || ups.wasKilledIn(local);
     return !hasAlternative || preset.listens().test(preset.address());
   }
 
@@ -105,7 +119,7 @@ public record ClusterFinder(
     if (profileNamed) {
       return profile.get();
     }
-    return ups.runsIn(local)
+    return runsHere()
         ? Optional.empty()
         : profile.get().filter(each -> !each.stopped() || ups.running().isEmpty());
   }
@@ -113,17 +127,23 @@ public record ClusterFinder(
   /**
    * Returns the {@code up} for the option {@code --dir}, regardless of profiles.
    *
-   * @throws RuntimeFailure.Invalid if there are several to choose from
+   * @throws RuntimeFailure.Invalid if there are several to choose from, or only that of another
+   *     account
    */
   public Up findUp(@Nullable Path directory) {
     if (directory != null) {
       return new Up(directory, false);
     }
-    List<Path> running = ups.runsIn(local) ? List.of(local) : ups.running();
+    List<Path> running = runsHere() ? List.of(local) : ups.running();
     if (running.size() > 1) {
       throw new RuntimeFailure.Invalid(
           "several clusters of `cusinart up` run on this machine, in %s; pass one as --dir, or give the HOST:PORT of a node"
               .formatted(running));
+    }
+    if (running.isEmpty() && ups.isForeign(local)) {
+      throw new RuntimeFailure.Invalid(
+          "the cluster in %s belongs to another account; start your own in another directory, or choose this one with --dir"
+              .formatted(local));
     }
     return running.isEmpty() ? new Up(local, true) : new Up(running.getFirst(), false);
   }

@@ -2,6 +2,7 @@ package io.cusinart.core.internal.client;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.debug.VersionedJson;
+import io.cusinart.core.security.AllowedAccounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -84,6 +85,19 @@ public record UpClusters(Path registry) implements ClusterFinder.Ups {
     } catch (RuntimeFailure.Invalid _) {
       // A later version is reported only to a command that chooses this cluster.
       return true;
+    }
+  }
+
+  @Override
+  public boolean isForeign(Path directory) {
+    try {
+      return read(directory)
+          .filter(cluster -> isAlive(cluster.pid()))
+          .map(Cluster::nodes)
+          .filter(nodes -> AllowedAccounts.isAnyForeign(addressesOf(nodes)))
+          .isPresent();
+    } catch (RuntimeFailure.Invalid _) {
+      return false;
     }
   }
 

@@ -6,6 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.internal.leases.LeaseMessage.Goodbye;
 import io.cusinart.core.internal.leases.LeaseMessage.Granted;
+import io.cusinart.core.internal.leases.LeaseMessage.Refused;
 import io.cusinart.core.internal.leases.LeaseMessage.Request;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.internal.seeds.SeedResolver;
@@ -310,6 +311,11 @@ public final class LeaseClient {
     }
 
     void onFailed(Throwable cause) {
+      if (cause instanceof NegotiationFailure refused && refused.isAccountRefused()) {
+        String why = String.valueOf(refused.getMessage()).replaceFirst(".*? refuses: ", "");
+        run(() -> holder.onMessage(stream, new Refused(Refused.Cause.INVALID, why)));
+        return;
+      }
       Optional<NegotiationFailure.Kind> kind =
           cause instanceof NegotiationFailure known ? Optional.of(known.kind()) : Optional.empty();
       boolean old = kind.equals(Optional.of(NegotiationFailure.Kind.STREAM_REFUSED));

@@ -20,14 +20,24 @@ final class ClusterFinderTest {
   private static final Path GIVEN = Path.of("given");
   private static final ClusterProfile RUNNING = profile(false);
   private static final ClusterProfile STOPPED = profile(true);
-  private static final Preset LOG = new Preset("log:1", false, _ -> true);
-  private static final Preset KVS = new Preset("kvs:1", true, _ -> true);
-  private static final Preset SILENT = new Preset("silent:1", true, _ -> false);
+  private static final Preset LOG = new Preset("log:1", _ -> true, _ -> false);
+  private static final Preset KVS = new Preset("kvs:1", _ -> true, _ -> false);
+  private static final Preset SILENT = new Preset("silent:1", _ -> false, _ -> false);
 
-  private record Ups(List<Path> running, List<Path> killed) implements ClusterFinder.Ups {
+  private record Ups(List<Path> running, List<Path> killed, List<Path> foreign)
+      implements ClusterFinder.Ups {
+    Ups(List<Path> running, List<Path> killed) {
+      this(running, killed, List.of());
+    }
+
     @Override
     public boolean runsIn(Path directory) {
-      return running.contains(directory);
+      return running.contains(directory) || foreign.contains(directory);
+    }
+
+    @Override
+    public boolean isForeign(Path directory) {
+      return foreign.contains(directory);
     }
 
     @Override
@@ -76,11 +86,31 @@ final class ClusterFinderTest {
   }
 
   @Test
-  void presetThatListensIsFourthButThirdForKvs() {
+  void presetThatListensIsFourth() {
     assertThat(withDefault(RUNNING, OTHER).find(null, null, LOG)).isEqualTo(new Address("log:1"));
     ClusterFinder finder = withDefault(RUNNING, LOCAL);
-    assertThat(finder.find(null, null, KVS)).isEqualTo(new Address("kvs:1"));
+    assertThat(finder.find(null, null, KVS)).isEqualTo(new Up(LOCAL, false));
     assertThat(finder.find(null, null, SILENT)).isEqualTo(new Up(LOCAL, false));
+  }
+
+  @Test
+  void upOfAnotherAccountIsChosenOnlyByItsDirectory() {
+    ClusterFinder withOwn = withoutProfile(new Ups(List.of(OTHER), List.of(), List.of(LOCAL)));
+    assertThat(withOwn.find(null, null, null)).isEqualTo(new Up(OTHER, false));
+    assertThat(withOwn.findConsole(null, null, LOCAL::equals)).isEqualTo(new Up(OTHER, false));
+
+    ClusterFinder without = withoutProfile(new Ups(List.of(), List.of(), List.of(LOCAL)));
+    assertThatThrownBy(() -> without.find(null, null, null))
+        .hasMessageContaining("another account");
+    assertThat(without.find(null, LOCAL, null)).isEqualTo(new Up(LOCAL, false));
+  }
+
+  @Test
+  void presetOfAnotherAccountIsNeverChosen() {
+    var foreign = new Preset("kvs:1", _ -> true, "kvs:1"::equals);
+    assertThat(withoutProfile(ups(OTHER)).find(null, null, foreign))
+        .isEqualTo(new Up(OTHER, false));
+    assertThat(withoutProfile(ups()).find(null, null, foreign)).isEqualTo(new Up(LOCAL, true));
   }
 
   @Test
