@@ -220,9 +220,20 @@ public final class Main implements Runnable {
     provideVersion(line);
     line.setOut(new PlainWriter(out));
     line.setErr(new PlainWriter(err));
+    line.setExecutionStrategy(parsed -> {
+      if (parsed.asCommandLineList().stream().anyMatch(Main::printsVerbatim)) {
+        line.setOut(out);
+      }
+      return new CommandLine.RunLast().execute(parsed);
+    });
     line.setParameterExceptionHandler((misuse, _) -> reportMisuse(misuse));
     line.setExecutionExceptionHandler((thrown, failing, _) -> reportFailure(thrown, failing));
     return line;
+  }
+
+  /** Tests if the output is JSON, which is data, or the help, which has colors of its own. */
+  private static boolean printsVerbatim(CommandLine command) {
+    return command.isUsageHelpRequested() || command.getParseResult().hasMatchedOption("--json");
   }
 
   /** Gives the option {@code --version} of a command and its subcommands its text. */

@@ -63,6 +63,12 @@ final class EntitiesCommandTest extends CommandFixture {
       run("entities", at);
       assertThat(out).containsPattern("account +2");
       assertThat(run("entities", at, "list")).isEqualTo(ExitStatus.MISUSED);
+
+      accounts.ask("eve\u001b[1m", 500L).join();
+      run("entities", at, "overdue");
+      assertThat(out).contains("eve?[1m");
+      run("entities", at, "list", "account");
+      assertThat(out.lines()).contains("eve\u001b[1m");
     }
   }
 }

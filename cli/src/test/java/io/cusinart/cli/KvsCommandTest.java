@@ -89,6 +89,16 @@ final class KvsCommandTest extends CommandFixture {
   }
 
   @Test
+  void valuesAndJsonKeepTheirControlCharacters() {
+    String text = "\u001b[1ma\r\u009b";
+    expectOutput("created", "put", text, text);
+
+    expectOutput(text, "get", text);
+    expectOutput("\"\\u001B[1ma\\r\u009b\"", "scan", "--json");
+    expectOutput("?[1ma??", "scan");
+  }
+
+  @Test
   void valuesAreSetReadAndDeleted() {
     expectOutput("created", "put", "greeting", "hello");
     expectOutput("updated", "put", "greeting", "grüß dich");

@@ -102,6 +102,14 @@ final class LogCommandTest extends CommandFixture {
     return log;
   }
 
+  @Test
+  void consumedValuesKeepTheirControlCharacters() {
+    var _ = createWith("colored", 1, "\u001b[1m\r\u009b");
+
+    assertThat(log("consume --log colored")).as(err).isZero();
+    assertThat(out).isEqualTo("\u001b[1m\r\u009b0\n");
+  }
+
   /** Returns records with every kind of content, the last of the largest size. */
   private static List<CommitLogRecord> variedRecords() {
     byte[] largest = new byte[1 << 20];

@@ -1,6 +1,7 @@
 package io.cusinart.dataflow;
 
 import io.cusinart.api.TaskContext;
+import io.cusinart.api.internal.ControlCharacters;
 import io.cusinart.api.internal.FailedInputException;
 import io.cusinart.api.internal.InputNames;
 import java.util.Spliterator;
@@ -92,8 +93,7 @@ final class InputPosition {
 
   /** Returns the {@code toString} of a value as one line of a limited length. */
   static String shorten(@Nullable Object value, int maxChars) {
-    String text = String.valueOf(value).replaceAll("\\p{Cc}+", " ");
-    return text.length() <= maxChars ? text : text.substring(0, maxChars) + "…";
+    return ControlCharacters.toLine(String.valueOf(value), maxChars);
   }
 
   /** Names a source of the program by its {@code toString}. */

@@ -2,6 +2,7 @@ package io.cusinart.api;
 
 import static java.util.Objects.requireNonNull;
 
+import io.cusinart.api.internal.ControlCharacters;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -51,7 +52,7 @@ public final class JobOptions {
     if (name.chars().anyMatch(Character::isISOControl)) {
       throw new IllegalArgumentException(
           "a job's name must not contain control characters but is ["
-              + name.replaceAll("\\p{Cc}", "?")
+              + ControlCharacters.mask(name)
               + "]");
     }
     return new JobOptions(Options.DEFAULT, name, false, Optional.empty());

@@ -3,6 +3,8 @@ package io.cusinart.cli.admin;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.cli.terminal.PlainWriter;
+import io.cusinart.cli.terminal.Terminals;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.sharding.BackupFile;
 import io.cusinart.sharding.entity.DueEntity;
@@ -101,11 +103,19 @@ public final class EntitiesCommand implements Callable<Integer> {
         out.printf("%-24s %s%n", "TYPE", "ENTITIES");
         entities.count().forEach((type, count) -> out.printf("%-24s %s%n", type, count));
       }
-      case LIST -> list(entities, arguments.getFirst(), out);
+      // A script needs the exact ids.
+      case LIST ->
+          list(
+              entities,
+              arguments.getFirst(),
+              Terminals.interactive() ? out : PlainWriter.verbatim(out));
       case OVERDUE -> listOverdue(entities, out);
       case SHOW ->
-          out.println(
-              entities.show(arguments.getFirst(), arguments.getLast()).orElseThrow(this::notFound));
+          PlainWriter.verbatim(out)
+              .println(
+                  entities
+                      .show(arguments.getFirst(), arguments.getLast())
+                      .orElseThrow(this::notFound));
       case DELETE -> {
         if (!entities.delete(arguments.getFirst(), arguments.getLast())) {
           throw notFound();

@@ -3,13 +3,18 @@ package io.cusinart.cli.admin;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.logging.NodeLogService.Query;
 import io.cusinart.cli.logging.RotatedLog.Page;
-import java.io.PrintStream;
+import io.cusinart.cli.terminal.Terminals;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Prints the pages of a node's log, byte for byte. Not thread-safe; methods block. */
+/** Prints the pages of a node's log. Not thread-safe; methods block. */
 final class LogPrinter {
 
   /** Another process writes the file, so nothing announces a new line. */
@@ -19,10 +24,18 @@ final class LogPrinter {
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   private final Function<Query, Page> log;
-  private final PrintStream out;
+  private final PrintWriter out;
   private final Consumer<String> notices;
+  private final CharsetDecoder decoder =
+      Terminals.readable(System.out.charset())
+          .newDecoder()
+          .onMalformedInput(CodingErrorAction.REPLACE)
+          .onUnmappableCharacter(CodingErrorAction.REPLACE);
 
-  LogPrinter(Function<Query, Page> log, PrintStream out, Consumer<String> notices) {
+  /** The first bytes of a character within which the last page has ended. */
+  private ByteBuffer undecoded = ByteBuffer.allocate(0);
+
+  LogPrinter(Function<Query, Page> log, PrintWriter out, Consumer<String> notices) {
     this.log = log;
     this.out = out;
     this.notices = notices;
@@ -48,9 +61,11 @@ final class LogPrinter {
     if (page.gap()) {
       notices.accept("the log was rotated or truncated, and lines may be missing here");
     }
-    byte[] bytes = new byte[page.bytes().remaining()];
-    page.bytes().get(bytes);
-    out.write(bytes, 0, bytes.length);
+    int length = undecoded.remaining() + page.bytes().remaining();
+    undecoded = ByteBuffer.allocate(length).put(undecoded).put(page.bytes()).flip();
+    var text = CharBuffer.allocate(length);
+    var _ = decoder.decode(undecoded, text, false);
+    out.print(text.flip());
     return !out.checkError();
   }
 

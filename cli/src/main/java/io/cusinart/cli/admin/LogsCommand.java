@@ -8,8 +8,10 @@ import io.cusinart.cli.logging.NodeLogService.Query;
 import io.cusinart.cli.logging.RotatedLog;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.cli.terminal.Terminals;
 import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.ClusterProfile;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -58,7 +60,7 @@ public final class LogsCommand implements Callable<Integer> {
       // The supervisor's file can be read even if the node or the whole cluster is down.
       Path file = RotatedLog.ofSupervised(up.directory().resolve(node.value())).file();
       if (Files.exists(file)) {
-        new LogPrinter(query -> query.readFrom(file), System.out, this::notice)
+        new LogPrinter(query -> query.readFrom(file), out(), this::notice)
             .printFrom(first.readFrom(file), follow);
         return ExitStatus.DONE;
       }
@@ -70,7 +72,7 @@ public final class LogsCommand implements Callable<Integer> {
       } catch (RuntimeFailure.Unavailable silent) {
         return readOverSsh(node, silent);
       }
-      new LogPrinter(remote::read, System.out, this::notice).printFrom(page, follow);
+      new LogPrinter(remote::read, out(), this::notice).printFrom(page, follow);
       return ExitStatus.DONE;
     }
   }
@@ -83,12 +85,16 @@ public final class LogsCommand implements Callable<Integer> {
             .orElseThrow(() -> silent);
     notice(node + " is down or does not send its log, so it is read over SSH");
     HostedLog.Tail tail = log.read(lines, this::notice);
-    System.out.writeBytes(tail.bytes());
-    System.out.flush();
+    out().print(new String(tail.bytes(), Terminals.readable(System.out.charset())));
+    out().flush();
     if (tail.cut() || follow) {
       notice("this is only the present end of %s on %s".formatted(tail.file(), node));
     }
     return follow ? ExitStatus.FAILED : ExitStatus.DONE;
+  }
+
+  private PrintWriter out() {
+    return spec.commandLine().getOut();
   }
 
   private void notice(String text) {

@@ -2,6 +2,7 @@ package io.cusinart.cli.admin;
 
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.cli.terminal.PlainWriter;
 import io.cusinart.cli.terminal.TextInput;
 import io.cusinart.core.operator.OperatorReply.RunReply;
 import java.time.Duration;
@@ -48,7 +49,7 @@ public final class RunCommand implements Callable<Integer> {
     String json = TextInput.ofArgument(input);
     RunReply reply = endpoint.ask(client -> client.run(computation, json, TIMEOUT));
     if (reply.outcome().equals("Completed")) {
-      spec.commandLine().getOut().println(reply.resultJson());
+      PlainWriter.verbatim(spec.commandLine().getOut()).println(reply.resultJson());
       return ExitStatus.DONE;
     }
     String prefix = reply.outcome().equals(INVALID) ? "" : reply.outcome() + ": ";

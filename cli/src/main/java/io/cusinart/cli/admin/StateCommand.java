@@ -4,8 +4,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.internal.ControlCharacters;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.cli.terminal.PlainWriter;
 import io.cusinart.cli.terminal.TextInput;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.operator.OperatorClient;
@@ -163,7 +165,7 @@ public final class StateCommand implements Callable<Integer> {
         .formatted(
             each.get("kind").asText(),
             each.get("durable").asBoolean() ? "durable" : "memory",
-            each.get("name").asText().replaceAll("\\p{Cntrl}", "?"),
+            ControlCharacters.mask(each.get("name").asText()),
             each.get("conflicting").asBoolean() ? " (conflicting versions)" : "");
   }
 
@@ -206,7 +208,7 @@ public final class StateCommand implements Callable<Integer> {
           String now = send(client, request(seen, CHANGE_TIMEOUT));
           lastReplyNanos = System.nanoTime();
           if (!now.equals(seen)) {
-            print(now);
+            printJson(now);
           }
           seen = now;
         }
@@ -225,11 +227,15 @@ public final class StateCommand implements Callable<Integer> {
     out.flush();
   }
 
+  private void printJson(String value) {
+    PlainWriter.verbatim(spec.commandLine().getOut()).println(value);
+  }
+
   private void show(String reply) {
     if (action == Action.DELETE && !json) {
       print("deleted: " + entry(CommandJson.read(reply, JsonNode.class)));
     } else if (json || (action != Action.CONFLICTS && action != Action.HISTORY)) {
-      print(reply);
+      printJson(reply);
     } else {
       CommandJson.read(reply, JsonNode.class).forEach(each -> print(historyLine(each)));
     }

@@ -1,5 +1,6 @@
 package io.cusinart.cli.demo;
 
+import io.cusinart.cli.terminal.PlainWriter;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Map;
@@ -80,7 +81,7 @@ final class DemoView implements AutoCloseable {
    */
   private void erase(PrintWriter from) {
     if (drawnLines > 0) {
-      from.printf(Locale.ROOT, "\u001B[%dA\u001B[J", drawnLines);
+      PlainWriter.verbatim(from).printf(Locale.ROOT, "\u001B[%dA\u001B[J", drawnLines);
       drawnLines = 0;
     }
   }

@@ -3,6 +3,7 @@ package io.cusinart.cli.driver;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.internal.ControlCharacters;
 import io.cusinart.cli.driver.DriverProtocol.Offer;
 import io.cusinart.cli.driver.DriverProtocol.Output;
 import io.cusinart.cli.driver.DriverProtocol.Page;
@@ -171,7 +172,7 @@ final class DriverCommands implements CallerHandler {
             .filter(caller -> !(request.forwarded() && caller.may(Role.NODE)))
             .map(caller -> caller.name().value())
             .orElse(request.user());
-    return user.substring(0, Math.min(user.length(), MAX_USER_LENGTH)).replaceAll("\\p{Cc}", "?");
+    return ControlCharacters.mask(user.substring(0, Math.min(user.length(), MAX_USER_LENGTH)));
   }
 
   private String forward(CallerCommand command, Request request, NodeId target) {

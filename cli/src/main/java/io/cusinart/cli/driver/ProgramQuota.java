@@ -1,5 +1,6 @@
 package io.cusinart.cli.driver;
 
+import io.cusinart.api.internal.ControlCharacters;
 import io.cusinart.core.internal.code.CodeFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -194,7 +195,7 @@ final class ProgramQuota {
             ", and the last %s bytes that it wrote were removed from %s%s"
                 .formatted(
                     bytes,
-                    newest.replaceAll("\\p{Cc}", "?"),
+                    ControlCharacters.mask(newest),
                     names.size() > 1 ? " and %s more files".formatted(names.size() - 1) : ""));
   }
 }

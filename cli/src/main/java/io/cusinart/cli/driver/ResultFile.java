@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.internal.ControlCharacters;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
@@ -42,7 +43,7 @@ public record ResultFile(String path, long size, long modifiedMillis) {
 
   /** Returns the path for a person, without control characters. */
   public String name() {
-    return URLDecoder.decode(path.replace("+", "%2B"), UTF_8).replaceAll("\\p{Cc}", "?");
+    return ControlCharacters.mask(URLDecoder.decode(path.replace("+", "%2B"), UTF_8));
   }
 
   /** Returns the encoded path of a file relative to a folder that contains it. */
@@ -67,7 +68,7 @@ public record ResultFile(String path, long size, long modifiedMillis) {
     }
     throw new RuntimeFailure.Invalid(
         "[%s] is not a valid path of a file within %s"
-            .formatted(path.replaceAll("\\p{Cc}", "?"), folder));
+            .formatted(ControlCharacters.mask(path), folder));
   }
 
   private static String prefixOf(Path folder) {

@@ -2,6 +2,7 @@ package io.cusinart.cli.hosts;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.cusinart.api.internal.ControlCharacters;
 
 /**
  * The places of the nodes' directories and of their Java. An empty value is not set. Immutable.
@@ -27,7 +28,7 @@ record HostPaths(
     if (!path.matches("[^:\\p{Cc}]*") || !path.equals(path.strip())) {
       throw new IllegalArgumentException(
           "%s must be a path without colons, control characters and surrounding spaces, but is [%s]"
-              .formatted(option, path.replaceAll("\\p{Cc}", "?")));
+              .formatted(option, ControlCharacters.mask(path)));
     }
   }
 

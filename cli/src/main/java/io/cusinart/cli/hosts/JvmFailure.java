@@ -1,5 +1,6 @@
 package io.cusinart.cli.hosts;
 
+import io.cusinart.api.internal.ControlCharacters;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -34,9 +35,8 @@ final class JvmFailure {
     List<String> lines = output.lines().filter(NOTICE.negate()).toList();
     String reason =
         String.join("; ", lines.isEmpty() ? lastOf(output.lines().toList(), 1) : select(lines));
-    return reason
-        .substring(0, Math.min(reason.length(), MAX_CHARS))
-        .replaceAll("[\\p{Cc} ]+", " ")
+    return ControlCharacters.toLine(reason.substring(0, Math.min(reason.length(), MAX_CHARS)))
+        .replaceAll(" +", " ")
         .strip();
   }
 

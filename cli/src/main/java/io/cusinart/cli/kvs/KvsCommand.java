@@ -3,12 +3,14 @@ package io.cusinart.cli.kvs;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.internal.ControlCharacters;
 import io.cusinart.cli.kvs.KvsStore.CompareAndSetResult;
 import io.cusinart.cli.kvs.KvsStore.VersionedValue;
 import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.InputLines;
+import io.cusinart.cli.terminal.PlainWriter;
 import io.cusinart.cli.terminal.TextInput;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.internal.text.TextDecoder;
@@ -144,7 +146,8 @@ public final class KvsCommand implements Callable<Integer> {
       case PUT, SET -> put(store, first);
       case CAS -> compareAndSet(store, first);
       case DELETE, DEL -> delete(store, first);
-      case SCAN -> store.scan(first, key -> println(json ? text(key) : printable(key)));
+      case SCAN ->
+          store.scan(first, key -> println(json ? text(key) : ControlCharacters.mask(key)));
       case WATCH -> watch(store, first, access);
       case BACKUP -> backup(store, Path.of(first));
       case RESTORE -> printBytes(KvsBackupFile.restore(Path.of(first), store), "restored");
@@ -243,10 +246,11 @@ public final class KvsCommand implements Callable<Integer> {
       System.out.flush();
       return;
     }
-    println(
-        json
-            ? object(key).put("value", value.text()).put("version", value.version()).toString()
-            : value.text());
+    PlainWriter.verbatim(spec.commandLine().getOut())
+        .println(
+            json
+                ? object(key).put("value", value.text()).put("version", value.version()).toString()
+                : value.text());
   }
 
   private void printAbsent(String key) {
@@ -259,10 +263,6 @@ public final class KvsCommand implements Callable<Integer> {
 
   private static String text(String key) {
     return CommandJson.write(key);
-  }
-
-  private static String printable(String key) {
-    return key.replaceAll("\\p{Cntrl}", "?");
   }
 
   private void printBytes(long bytes, String what) {

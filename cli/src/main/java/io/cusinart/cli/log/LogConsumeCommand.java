@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.cli.terminal.PlainWriter;
 import java.io.PrintWriter;
 import java.util.Base64;
 import java.util.Map;
@@ -103,7 +104,7 @@ final class LogConsumeCommand implements Callable<Integer> {
     for (JsonNode each : records) {
       lines.append(target.json() ? each.toString() : textOf(each.path("value"))).append('\n');
     }
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = PlainWriter.verbatim(spec.commandLine().getOut());
     out.print(lines);
     if (out.checkError()) {
       throw new RuntimeFailure.Invalid(

@@ -1,6 +1,7 @@
 package io.cusinart.cli.log;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.internal.ControlCharacters;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.log.internal.segment.SegmentDump;
 import io.cusinart.log.internal.server.JsonReplies;
@@ -78,7 +79,7 @@ final class LogDumpCommand implements Callable<Integer>, SegmentDump.Listener {
     if (json) {
       lines.append(JsonReplies.of(record)).append('\n');
     } else {
-      String text = record.getValue().toStringUtf8().replaceAll("\\p{Cc}", "?");
+      String text = ControlCharacters.mask(record.getValue().toStringUtf8());
       lines.append(record.getOffset()).append('\t').append(text).append('\n');
     }
     if (lines.length() > 64 * 1_024) {

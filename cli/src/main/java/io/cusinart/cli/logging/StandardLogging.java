@@ -11,6 +11,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.cusinart.api.internal.ControlCharacters;
 import io.cusinart.cli.terminal.Terminals;
 
 /**
@@ -65,7 +66,13 @@ public final class StandardLogging extends ContextAwareBase implements Configura
   }
 
   private static Encoder<ILoggingEvent> textEncoder(LoggerContext logging) {
-    var layout = new PatternLayout();
+    var layout =
+        new PatternLayout() {
+          @Override
+          public String doLayout(ILoggingEvent event) {
+            return ControlCharacters.maskInLines(super.doLayout(event));
+          }
+        };
     layout.setContext(logging);
     layout.getInstanceConverterMap().put("entries", MdcConverter::new);
     layout.setPattern(PATTERN);

@@ -3,6 +3,7 @@ package io.cusinart.cli.submit;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.driver.DriverProtocol;
 import io.cusinart.cli.driver.ProgramName;
+import io.cusinart.cli.terminal.PlainWriter;
 import io.cusinart.cli.terminal.Terminals;
 import io.cusinart.core.internal.code.CodeFile;
 import java.io.IOException;
@@ -106,14 +107,15 @@ final class ProgramUpload {
   private void printProgress() {
     printedNanos = System.nanoTime();
     if (totalBytes > QUIET_BYTES) {
-      err.printf(
-          Locale.ROOT,
-          "%scusinart submit: uploaded %.1f of %.1f MiB to %s%s",
-          terminal ? "\r" : "",
-          sentBytes / MIB,
-          totalBytes / MIB,
-          name.worker(),
-          terminal ? "" : System.lineSeparator());
+      PlainWriter.verbatim(err)
+          .printf(
+              Locale.ROOT,
+              "%scusinart submit: uploaded %.1f of %.1f MiB to %s%s",
+              terminal ? "\r" : "",
+              sentBytes / MIB,
+              totalBytes / MIB,
+              name.worker(),
+              terminal ? "" : System.lineSeparator());
       err.flush();
     }
   }

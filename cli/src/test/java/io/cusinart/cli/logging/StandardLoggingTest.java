@@ -53,6 +53,18 @@ final class StandardLoggingTest {
   }
 
   @Test
+  void textFormatMasksControlCharactersOfMessagesAndExceptions() {
+    new StandardLogging().configure(logging);
+    var root = logging.getLogger(Logger.ROOT_LOGGER_NAME);
+    var appender = (ConsoleAppender<ILoggingEvent>) root.getAppender("stderr");
+    var thrown = new IllegalStateException("\u001b[2J");
+    var event = new LoggingEvent("", root, Level.WARN, "\u001b[31m", thrown, null);
+
+    assertThat(new String(appender.getEncoder().encode(event), StandardCharsets.UTF_8))
+        .contains("?[31m\n", "?[2J\n\tat ");
+  }
+
+  @Test
   void defaultLoggingIsRegisteredWithLogback() {
     assertThat(ServiceLoader.load(Configurator.class))
         .hasAtLeastOneElementOfType(StandardLogging.class);

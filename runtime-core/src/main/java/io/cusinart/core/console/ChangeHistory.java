@@ -1,5 +1,6 @@
 package io.cusinart.core.console;
 
+import io.cusinart.api.internal.ControlCharacters;
 import io.cusinart.core.datadir.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,7 +45,7 @@ final class ChangeHistory {
     }
 
     private static String clean(String field) {
-      return field.replaceAll("\\p{Cntrl}", "?");
+      return ControlCharacters.mask(field);
     }
 
     private static Entry parse(String line) {

@@ -1,5 +1,6 @@
 package io.cusinart.core.console;
 
+import io.cusinart.api.internal.ControlCharacters;
 import java.util.List;
 
 /**
@@ -25,7 +26,7 @@ public record ConfigurationView(Kind kind, List<String> lines) {
 
   /** Replaces control characters, which could change the state of the terminal. */
   public ConfigurationView {
-    lines = lines.stream().map(line -> line.replaceAll("\\p{Cntrl}", "?")).toList();
+    lines = lines.stream().map(ControlCharacters::mask).toList();
   }
 
   /** Returns the reply to a command that was carried out. */

@@ -2,6 +2,7 @@ package io.cusinart.core.engine;
 
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure.NodesDied;
+import io.cusinart.api.internal.ControlCharacters;
 import io.cusinart.core.internal.results.KeyedInput;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.Payload;
@@ -49,7 +50,7 @@ final class CrashedInputs {
       String listed =
           Arrays.deepToString(
               new Object[] {value instanceof KeyedInput<?> keyed ? keyed.input() : value});
-      String text = listed.substring(1, listed.length() - 1).replaceAll("\\R|\\p{Cc}", " ");
+      String text = ControlCharacters.toLine(listed.substring(1, listed.length() - 1));
       return text.codePointCount(0, text.length()) <= MAX_CHARACTERS
           ? text
           : text.substring(0, text.offsetByCodePoints(0, MAX_CHARACTERS)) + "...";

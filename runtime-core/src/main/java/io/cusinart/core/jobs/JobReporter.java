@@ -2,6 +2,7 @@ package io.cusinart.core.jobs;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.Stages;
+import io.cusinart.api.internal.ControlCharacters;
 import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.json.JsonTextCodec;
 import io.cusinart.core.services.KernelServices;
@@ -115,7 +116,7 @@ public final class JobReporter {
   }
 
   private static void print(String text) {
-    System.err.println("cusinart: " + text);
+    System.err.println("cusinart: " + ControlCharacters.maskInLines(text));
   }
 
   /** Ends all running jobs as cancelled, because their engine is about to cancel their tasks. */

@@ -2,6 +2,7 @@ package io.cusinart.core.records;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import io.cusinart.api.internal.ControlCharacters;
 
 /** Thrown if a value cannot be written or read without loss. Names the component and the cause. */
 public final class RecordMappingException extends IllegalArgumentException {
@@ -25,7 +26,6 @@ public final class RecordMappingException extends IllegalArgumentException {
   }
 
   private static String abbreviate(String text) {
-    String line = text.replaceAll("\\p{Cntrl}+", " ");
-    return line.length() <= MAX_PART_LENGTH ? line : line.substring(0, MAX_PART_LENGTH) + "…";
+    return ControlCharacters.toLine(text, MAX_PART_LENGTH);
   }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.core.security;
 
+import io.cusinart.api.internal.ControlCharacters;
 import java.util.function.LongSupplier;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,6 @@ public final class AuditLog {
    */
   private static String sanitize(String text) {
     String shown = text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + "…";
-    return shown.replaceAll("\\p{Cntrl}", "?");
+    return ControlCharacters.mask(shown);
   }
 }

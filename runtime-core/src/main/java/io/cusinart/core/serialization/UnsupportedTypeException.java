@@ -1,5 +1,7 @@
 package io.cusinart.core.serialization;
 
+import io.cusinart.api.internal.ControlCharacters;
+
 /**
  * Thrown if a value cannot be encoded or bytes cannot be decoded. {@link UserObjectCodec} converts
  * it to {@link io.cusinart.api.RuntimeFailure.Invalid} and adds the path. It has no stack trace:
@@ -27,11 +29,7 @@ sealed class UnsupportedTypeException extends RuntimeException permits Incompati
    * shortened and without control characters.
    */
   static String oneLine(String text) {
-    var line = new StringBuilder();
-    for (int i = 0; i < text.length() && i < MAX_SHOWN; i++) {
-      char c = text.charAt(i);
-      line.append(Character.isISOControl(c) || Character.isIdentifierIgnorable(c) ? ' ' : c);
-    }
-    return text.length() > MAX_SHOWN ? line.append("...").toString() : line.toString();
+    return ControlCharacters.toLine(
+        text.length() > MAX_SHOWN ? text.substring(0, MAX_SHOWN) + "..." : text);
   }
 }

@@ -2,6 +2,8 @@ package io.cusinart.core.services;
 
 import static java.util.Objects.requireNonNull;
 
+import io.cusinart.api.internal.ControlCharacters;
+
 /**
  * A problem found by a health check. Immutable.
  *
@@ -22,8 +24,7 @@ public record HealthIssue(String check, boolean blocking, String text) {
 
   /** Returns the text without line breaks, truncated to the given length. */
   public static String oneLine(String text, int maxChars) {
-    String line = text.replaceAll("\\p{Cntrl}+", " ");
-    return line.length() <= maxChars ? line : line.substring(0, maxChars) + "…";
+    return ControlCharacters.toLine(text, maxChars);
   }
 
   /** Returns an issue that makes the node not ready. */

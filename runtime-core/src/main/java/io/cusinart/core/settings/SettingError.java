@@ -1,6 +1,7 @@
 package io.cusinart.core.settings;
 
 import com.typesafe.config.ConfigOrigin;
+import io.cusinart.api.internal.ControlCharacters;
 import java.util.Comparator;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,7 @@ record SettingError(String place, int line, String text) implements Comparable<S
 
   /** Returns the text as a single line of limited length. */
   static String toSingleLine(String text) {
-    String line = text.replaceAll("[\\p{Cntrl}\\p{Cf}\\u2028\\u2029]+", " ").strip();
-    return line.length() <= MAX_LENGTH ? line : line.substring(0, MAX_LENGTH) + "…";
+    return ControlCharacters.toLine(text, MAX_LENGTH).strip();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.cusinart.core.internal.code;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cusinart.api.internal.ControlCharacters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,14 +29,13 @@ public record CodeFile(String name, String hash, long size) {
 
   private static final int CHECKSUM_BUFFER_BYTES = 1 << 16;
   private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
-  private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
   /** Checks the hash, which becomes a file name, and the size. */
   public CodeFile {
     if (!HASH.matcher(hash).matches() || size < 0 || size > 1L << 40) {
       throw new IllegalArgumentException("a file of a build has an invalid hash or size");
     }
-    name = CONTROL.matcher(name).replaceAll("?");
+    name = ControlCharacters.mask(name);
   }
 
   /** Returns the id of the build that consists of these files, in this order. */

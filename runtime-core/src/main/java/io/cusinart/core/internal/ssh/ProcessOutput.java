@@ -2,6 +2,7 @@ package io.cusinart.core.internal.ssh;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cusinart.api.internal.ControlCharacters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -79,7 +80,7 @@ public final class ProcessOutput {
   public synchronized List<String> lines() {
     return text.toString()
         .lines()
-        .map(line -> line.replaceAll("\\p{Cc}", " ").strip())
+        .map(line -> ControlCharacters.toLine(line).strip())
         .filter(line -> !line.isEmpty())
         .toList();
   }

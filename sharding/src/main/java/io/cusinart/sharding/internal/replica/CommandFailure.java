@@ -1,5 +1,6 @@
 package io.cusinart.sharding.internal.replica;
 
+import io.cusinart.api.internal.ControlCharacters;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -29,7 +30,7 @@ final class CommandFailure extends RuntimeException {
   }
 
   private static String summarize(Throwable cause) {
-    String line = cause.toString().replaceAll("\\p{Cntrl}+", " ");
+    String line = ControlCharacters.toLine(cause.toString());
     return line.length() > MAX_CAUSE_CHARS ? line.substring(0, MAX_CAUSE_CHARS) + "..." : line;
   }
 
