@@ -116,7 +116,7 @@ await find_seed
 echo "$seed" >&"$to_workers"
 access=(--at "$seed" --tls "$directory/keys/program")
 await all_workers_are_up
-echo "submit.sh: $size workers are up; other commands reach them with ${access[*]}" >&2
+echo "submit.sh: $size workers are up; other commands reach them with$(printf ' %q' "${access[@]}")" >&2
 
 # In the background, so that a signal is handled at once.
 CUSINART_OPTS="$(allocation_options 25) ${CUSINART_OPTS:-}" \

@@ -5,6 +5,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.operator.NodeHandover;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.Drain;
@@ -153,7 +154,7 @@ public final class DrainCommand implements Callable<Integer> {
         .getErr()
         .printf(
             "%s is still a member after %s; check its log and `cusinart tasks %s`%n",
-            node, seconds(timeoutNanos / 1_000_000), target.node().address());
+            node, seconds(timeoutNanos / 1_000_000), ShellWords.quote(target.node().address()));
     return false;
   }
 

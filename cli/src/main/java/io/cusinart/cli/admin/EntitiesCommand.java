@@ -5,6 +5,7 @@ import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.PlainWriter;
 import io.cusinart.cli.terminal.Terminals;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.sharding.BackupFile;
 import io.cusinart.sharding.entity.DueEntity;
@@ -166,6 +167,6 @@ public final class EntitiesCommand implements Callable<Integer> {
   private RuntimeFailure notFound() {
     return new RuntimeFailure.Invalid(
         "[%s] does not exist; see `cusinart entities list %s`"
-            .formatted(String.join("/", arguments), arguments.getFirst()));
+            .formatted(String.join("/", arguments), ShellWords.quote(arguments.getFirst())));
   }
 }

@@ -3,6 +3,7 @@ package io.cusinart.cli.ca;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.ca.Certificates.Issued;
 import io.cusinart.core.datadir.DiskFailure;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.security.TlsIdentity;
 import java.io.IOException;
 import java.io.InputStream;
@@ -99,7 +100,7 @@ public final class AuthorityDirectory {
     if (!Files.exists(key) || !Files.exists(file)) {
       throw new RuntimeFailure.Invalid(
           "there is no authority in %s; `cusinart ca init --dir %s` creates one"
-              .formatted(directory, directory));
+              .formatted(directory, ShellWords.quote(directory)));
     }
     Matcher found = KEY.matcher(read(key));
     try (InputStream in = Files.newInputStream(file)) {

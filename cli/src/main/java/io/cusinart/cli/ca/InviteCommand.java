@@ -6,6 +6,7 @@ import io.cusinart.cli.ca.AuthorityDirectory.TextFile;
 import io.cusinart.core.configuration.SettingsFile;
 import io.cusinart.core.internal.client.ClusterProfile;
 import io.cusinart.core.internal.files.OutputFile;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.internal.text.TextDecoder;
 import io.cusinart.core.security.Role;
 import io.cusinart.core.security.TlsIdentity;
@@ -98,7 +99,7 @@ public final class InviteCommand implements Callable<Integer> {
         file, certificate.describe(id), invitation.validUntil());
     out.printf(
         "copy it over a secure channel, and run there: %s %s%n",
-        InvitationFile.commandFor(invitation), file.getFileName());
+        InvitationFile.commandFor(invitation), ShellWords.quote(file.getFileName()));
     return 0;
   }
 

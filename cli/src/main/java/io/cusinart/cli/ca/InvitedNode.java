@@ -9,6 +9,7 @@ import io.cusinart.core.datadir.DataDirectory;
 import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.internal.client.ClusterProfile;
 import io.cusinart.core.internal.debug.VersionedJson;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
@@ -95,7 +96,8 @@ public final class InvitedNode {
     Invitation.Worker worker = invitation.worker();
     if (worker == null) {
       throw new RuntimeFailure.Invalid(
-          "%s invites a user, not a machine; run `cusinart join %s`".formatted(file, file));
+          "%s invites a user, not a machine; run `cusinart join %s`"
+              .formatted(file, ShellWords.quote(file)));
     }
     if (stored.isPresent() && !stored.get().isRenewedBy(invitation, file)) {
       return stored.get();

@@ -1,6 +1,7 @@
 package io.cusinart.cli.ca;
 
 import io.cusinart.api.NodeId;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.security.Role;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ final class IssueCommand implements Callable<Integer> {
             name,
             folder,
             request.validity().toDays(),
-            folder,
+            ShellWords.quote(folder),
             options.describe(id));
     if (request.roles().contains(Role.REPLICAS)) {
       describeReplicas();

@@ -2,6 +2,7 @@ package io.cusinart.cli.ca;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.security.TlsIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,8 @@ public final class JoinCommand implements Callable<Integer> {
     Invitation invitation = InvitationFile.read(file);
     if (invitation.worker() != null) {
       throw new RuntimeFailure.Invalid(
-          "%s invites a machine, not a user; run `cusinart node --join %s`".formatted(file, file));
+          "%s invites a machine, not a user; run `cusinart node --join %s`"
+              .formatted(file, ShellWords.quote(file)));
     }
     invitation.requireValid(file, now);
     var profile = new ClusterProfile(directory, invitation.nodes(), false);

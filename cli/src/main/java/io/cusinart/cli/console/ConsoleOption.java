@@ -11,6 +11,7 @@ import io.cusinart.core.console.ConsoleClient;
 import io.cusinart.core.console.ConsoleSocket;
 import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.UpClusters;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply;
 import java.io.PrintWriter;
@@ -145,7 +146,7 @@ final class ConsoleOption {
                 "%s; `cusinart status --dir %s` shows the nodes, try again in a few seconds"
                     .formatted(
                         node == null ? "no node of " + directory + " is up" : node + " is not up",
-                        directory),
+                        ShellWords.quote(directory)),
                 Duration.ofSeconds(2)));
   }
 }

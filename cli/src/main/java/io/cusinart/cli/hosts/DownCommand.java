@@ -4,6 +4,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.hosts.HostShell.Step;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.operator.OperatorReply.Status;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ public final class DownCommand implements Callable<Integer> {
             false);
         println(
             "the data stays on the hosts; `cusinart up --hosts %s --new-authority` starts the nodes with a new profile"
-                .formatted(String.join(",", hosts)));
+                .formatted(ShellWords.quote(String.join(",", hosts))));
       } else if (Files.isDirectory(directory)) {
         runWithProfile(directory, shell);
       } else {

@@ -3,6 +3,7 @@ package io.cusinart.cli.log;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.sharding.BackupFile;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -85,7 +86,7 @@ final class RestoreCheck {
             .toList();
     if (lacking.size() == 1) {
       return "to restore only the log that is missing or incomplete, add --log "
-          + lacking.getFirst();
+          + ShellWords.quote(lacking.getFirst());
     } else if (!lacking.isEmpty()) {
       return "to restore the logs that are missing or incomplete, add --log NAME for one at a time: "
           + abbreviate(lacking);

@@ -3,6 +3,7 @@ package io.cusinart.cli.node;
 import io.cusinart.cli.ca.InvitedNode;
 import io.cusinart.cli.up.SupervisorClient;
 import io.cusinart.core.internal.seeds.ReplicaSettings;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.membership.DebuggedMembers;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.settings.NodeSettings;
@@ -116,7 +117,7 @@ public final class NodeCommand implements Callable<Integer> {
     if (invitation != null && Files.isRegularFile(invitation)) {
       out.printf(
           "node %s has stored its invitation; delete %s, and restart it with `cusinart node --data %s`%n",
-          settings.name(), invitation, settings.kernel().data().directory());
+          settings.name(), invitation, ShellWords.quote(settings.kernel().data().directory()));
     }
     int workers = view.others().size() + 1;
     if (view.expectedWorkers() > 0 && workers > view.expectedWorkers()) {

@@ -3,6 +3,7 @@ package io.cusinart.cli.options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.code.ClassPath;
+import io.cusinart.core.internal.text.ShellWords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
@@ -83,7 +84,7 @@ public final class LibOption {
     if (Files.isDirectory(file)) {
       throw new RuntimeFailure.Invalid(
           "--lib %s is a folder; name the .java file instead, or pack the folder with `jar cf app.jar -C %s .`"
-              .formatted(file, file));
+              .formatted(file, ShellWords.quote(file)));
     }
     if (!isSource(file)) {
       requireJar(file);

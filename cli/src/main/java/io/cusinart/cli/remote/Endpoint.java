@@ -6,6 +6,7 @@ import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.ClusterFinder.Choice;
 import io.cusinart.core.internal.client.ClusterFinder.Preset;
 import io.cusinart.core.internal.client.UpClusters;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.NodeSettings;
 import java.nio.file.Path;
@@ -147,7 +148,7 @@ public final class Endpoint {
             .orElseThrow(() ->
                 new RuntimeFailure.Unavailable(
                     "cannot read %s: is `up` running with --dir %s?"
-                        .formatted(directory.resolve("cluster.json"), directory),
+                        .formatted(directory.resolve("cluster.json"), ShellWords.quote(directory)),
                     Duration.ofSeconds(1)));
     if (up.isEmpty()) {
       throw new RuntimeFailure.Unavailable(

@@ -11,6 +11,7 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.code.LookupsByName;
 import io.cusinart.core.internal.code.SourceTree;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.dataflow.Dataset;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.healing.SelfHealingCluster;
@@ -162,7 +163,7 @@ final class SourceCompiler {
     if (lookups.computesResourceNames() && tree.mayHaveResourcesBeside(libraries)) {
       err.printf(
           "cusinart submit: unlike under java, a resource beside %s is not found by a computed name; if the program needs one, add --lib %s%n",
-          source, tree.root());
+          source, ShellWords.quote(tree.root()));
     }
   }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.AtomicFile;
 import io.cusinart.core.internal.client.UpClusters;
+import io.cusinart.core.internal.text.ShellWords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +60,7 @@ public record ClusterFile(
     } catch (IOException e) {
       throw new UncheckedIOException(
           "cannot read %s: is `up` running with --dir %s?"
-              .formatted(directory.resolve(NAME), directory),
+              .formatted(directory.resolve(NAME), ShellWords.quote(directory)),
           e);
     }
   }

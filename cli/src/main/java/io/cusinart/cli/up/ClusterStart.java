@@ -1,5 +1,6 @@
 package io.cusinart.cli.up;
 
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.testkit.process.ProcessFailure;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,11 +37,12 @@ record ClusterStart(LocalClusterSupervisor supervisor, Path directory) {
       supervisor.loop().runAfter(POLL_INTERVAL, this::announceWhenAllUp);
     } else if (nodes.size() == 1) {
       supervisor.printLine(
-          "1 node is up; `cusinart status --dir %s` shows it".formatted(directory));
+          "1 node is up; `cusinart status --dir %s` shows it"
+              .formatted(ShellWords.quote(directory)));
     } else {
       supervisor.printLine(
           "%s nodes are up; `cusinart status --dir %s` shows them"
-              .formatted(nodes.size(), directory));
+              .formatted(nodes.size(), ShellWords.quote(directory)));
     }
   }
 

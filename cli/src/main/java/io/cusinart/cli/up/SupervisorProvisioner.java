@@ -1,6 +1,7 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.cli.options.StopDeadline;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.TlsSettings;
 import io.cusinart.healing.NodeProvisioner;
@@ -116,7 +117,7 @@ public final class SupervisorProvisioner implements NodeProvisioner {
       if (tls.enabled() && !Files.isDirectory(Path.of(tls.directory(), name))) {
         throw new IllegalArgumentException(
             "%s has no certificate; run `cusinart ca issue %s --dir %s`"
-                .formatted(name, name, tls.directory()));
+                .formatted(name, name, ShellWords.quote(tls.directory())));
       }
     }
   }

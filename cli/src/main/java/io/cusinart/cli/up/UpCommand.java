@@ -15,6 +15,7 @@ import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.dashboard.internal.DashboardPlugin;
 import io.cusinart.dashboard.internal.DashboardSettings;
@@ -263,7 +264,7 @@ public final class UpCommand implements Callable<Integer> {
                 "starting all %d nodes of the cluster in %s; `cusinart ctl --dir %s set Cluster::Nodes %d` shrinks it",
                 count,
                 directory,
-                directory,
+                ShellWords.quote(directory),
                 nodes));
       } else {
         supervisor.printLine(count == 1 ? "starting 1 node" : "starting " + count + " nodes");

@@ -6,6 +6,7 @@ import io.cusinart.core.internal.debug.TaskSummary;
 import io.cusinart.core.internal.history.InputTime;
 import io.cusinart.core.internal.history.TraceReport;
 import io.cusinart.core.internal.history.TraceService;
+import io.cusinart.core.internal.text.ShellWords;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -140,6 +141,6 @@ final class TaskLookup {
         .findFirst()
         .map(each ->
             "cusinart replay %s --at %s%s"
-                .formatted(task, each.address(), tls ? " --tls DIR" : ""));
+                .formatted(task, ShellWords.quote(each.address()), tls ? " --tls DIR" : ""));
   }
 }

@@ -1,6 +1,7 @@
 package io.cusinart.core.artery;
 
 import com.typesafe.config.Config;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.security.AuditLog;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.Role;
@@ -70,7 +71,7 @@ public final class ArteryTls implements SSLEngineProvider {
           : reject(
               peer.described() + " at " + hostname,
               "the certificate of %s is not for host %s but for %s; issue it with --host %s"
-                  .formatted(peer.name(), hostname, peer.hosts(), hostname));
+                  .formatted(peer.name(), hostname, peer.hosts(), ShellWords.quote(hostname)));
     } catch (IllegalArgumentException nameless) {
       return reject("an unnamed peer at " + hostname, String.valueOf(nameless.getMessage()));
     }

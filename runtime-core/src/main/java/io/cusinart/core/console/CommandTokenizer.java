@@ -1,5 +1,6 @@
 package io.cusinart.core.console;
 
+import io.cusinart.core.internal.text.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -82,10 +83,6 @@ public final class CommandTokenizer {
 
   /** Returns a command line that {@link #of} splits into exactly these words. */
   public static String join(List<String> words) {
-    return String.join(" ", words.stream().map(CommandTokenizer::quote).toList());
-  }
-
-  private static String quote(String word) {
-    return word.matches("[\\w:.,=@%+/-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    return String.join(" ", words.stream().map(ShellWords::quote).toList());
   }
 }

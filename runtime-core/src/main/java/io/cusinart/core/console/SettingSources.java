@@ -2,8 +2,8 @@ package io.cusinart.core.console;
 
 import com.typesafe.config.Config;
 import io.cusinart.core.facts.Fact.SharedSetting;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.settings.ReferenceConf;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -73,7 +73,7 @@ final class SettingSources {
           name,
           configured,
           origin,
-          CommandTokenizer.join(List.of(name.toString())),
+          ShellWords.quote(name),
           by.isPresent() ? " --all-nodes" : "");
     }
   }

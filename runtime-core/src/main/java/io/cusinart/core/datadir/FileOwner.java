@@ -1,5 +1,6 @@
 package io.cusinart.core.datadir;
 
+import io.cusinart.core.internal.text.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,10 +84,11 @@ final class FileOwner {
 
   private static String cure(String user, Optional<String> owner, Path directory) {
     if (!Files.exists(directory)) {
-      return "`sudo install -d -o %s %s`".formatted(user, directory);
+      return "`sudo install -d -o %s %s`"
+          .formatted(ShellWords.quote(user), ShellWords.quote(directory));
     }
     return owner.equals(Optional.of(user))
-        ? "`chmod -R u+rwX %s`".formatted(directory)
-        : "`sudo chown -R %s %s`".formatted(user, directory);
+        ? "`chmod -R u+rwX %s`".formatted(ShellWords.quote(directory))
+        : "`sudo chown -R %s %s`".formatted(ShellWords.quote(user), ShellWords.quote(directory));
   }
 }

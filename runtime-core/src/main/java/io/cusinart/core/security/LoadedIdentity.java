@@ -1,6 +1,7 @@
 package io.cusinart.core.security;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.text.ShellWords;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +85,7 @@ final class LoadedIdentity {
       throw invalid(
           file,
           "has no private key in PEM format that is readable without a password; `openssl pkcs8 -topk8 -nocrypt -in %s -out plain.pem` makes one to put in its place, `cusinart ca issue` a new one"
-              .formatted(file));
+              .formatted(ShellWords.quote(file)));
     }
     return CertifiedKey.find(keys, certificates)
         .orElseThrow(() ->

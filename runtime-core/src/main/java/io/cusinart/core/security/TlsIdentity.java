@@ -2,6 +2,7 @@ package io.cusinart.core.security;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.text.ShellWords;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -186,7 +187,7 @@ public final class TlsIdentity {
       String options =
           Stream.concat(owner.hosts().stream().sorted(), Stream.of(host))
               .filter(each -> !each.equals("127.0.0.1") && !each.equals("localhost"))
-              .map(each -> " --host " + each.replaceAll("[\\[\\]]", ""))
+              .map(each -> " --host " + ShellWords.quote(each.replaceAll("[\\[\\]]", "")))
               .collect(Collectors.joining());
       throw new RuntimeFailure.Invalid(
           "%s lacks the host %s, at which the other nodes connect to this one; replace it: `cusinart ca issue %s --force%s`"

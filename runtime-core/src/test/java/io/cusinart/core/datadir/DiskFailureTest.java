@@ -94,6 +94,19 @@ final class DiskFailureTest {
   }
 
   @Test
+  void commandsQuoteUserAndDirectory() throws IOException {
+    Path data = Files.createDirectory(directory.resolve("my data"));
+    String owner = Files.getOwner(data).getName();
+
+    assertThat(FileOwner.denied("LAB\\ada", data.toString(), data).text())
+        .endsWith("`sudo chown -R 'LAB\\ada' '%s'`".formatted(data));
+    assertThat(FileOwner.denied(owner, data.toString(), data).text())
+        .endsWith("`chmod -R u+rwX '%s'`".formatted(data));
+    assertThat(FileOwner.denied("ada", data.toString(), data.resolve("new")).text())
+        .endsWith("`sudo install -d -o ada '%s/new'`".formatted(data));
+  }
+
+  @Test
   void missingAndForbiddenFilesAreNamedInTheReport() {
     assertThat(DiskFailure.of(new NoSuchFileException("/gone/node.id"), directory).text())
         .startsWith("/gone/node.id is no longer there");

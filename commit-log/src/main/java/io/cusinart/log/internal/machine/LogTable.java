@@ -1,5 +1,6 @@
 package io.cusinart.log.internal.machine;
 
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.cusinart.log.internal.proto.StateProto.Configure;
 import io.cusinart.log.internal.proto.StateProto.LogStatus;
@@ -94,7 +95,7 @@ final class LogTable {
         .orElseThrow(() ->
             Code.NOT_FOUND.failure(
                 "there is no log [%s]; create it with PUT /logs/%s or `cusinart log create --log %s`",
-                name, name, name));
+                name, name, ShellWords.quote(name)));
   }
 
   private NamedLog change(String name, Operations command) {

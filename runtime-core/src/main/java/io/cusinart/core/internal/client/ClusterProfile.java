@@ -6,6 +6,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.AtomicFile;
 import io.cusinart.core.internal.debug.VersionedJson;
+import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
@@ -157,7 +158,7 @@ public record ClusterProfile(Path directory, List<Node> nodes, boolean stopped) 
    * @param failures the reason for each node that was tried
    */
   public String describeSilence(String host, List<String> failures) {
-    String start = "`cusinart up --hosts %s`".formatted(host);
+    String start = "`cusinart up --hosts %s`".formatted(ShellWords.quote(host));
     return stopped
         ? "`cusinart down` has stopped the cluster; %s starts all its nodes".formatted(start)
         : "no node of the cluster replies (%s); check the network, or start the nodes with %s"
