@@ -1,6 +1,7 @@
 package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
@@ -8,6 +9,7 @@ import io.cusinart.testkit.process.ProcessGroup;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +18,8 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** {@code cusinart chat} in processes of its own, with users connected to them. */
 @Tag("slow")
@@ -57,6 +61,21 @@ final class ChatIT {
   private static BufferedReader reader(Socket socket) throws IOException {
     return new BufferedReader(
         new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+  }
+
+  /** Linux gives all of 127.0.0.0/8 to the loopback interface, and a wildcard would accept it. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void serverListensOnlyOnTheLoopbackAddress() throws IOException {
+    try (ProcessGroup processes = ProcessGroup.open()) {
+      int port = port(processes.start(chat()));
+
+      try (Socket user = connect(port)) {
+        expectLines(reader(user), "What is your name ?");
+      }
+      assertThatThrownBy(() -> new Socket(InetAddress.ofLiteral("127.0.0.2"), port).close())
+          .isInstanceOf(ConnectException.class);
+    }
   }
 
   @Test

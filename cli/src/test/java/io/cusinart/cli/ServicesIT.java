@@ -164,7 +164,6 @@ final class ServicesIT {
           .containsOnlyKeys("kvs", "chat")
           .allSatisfy((_, address) -> assertThat(address).startsWith("127.0.0.1:"));
       up.awaitLine("node-1 serves kvs at " + addresses.get("kvs"));
-      up.awaitLine("node-1 listens on all interfaces for chat, at port ");
       update(client, 0);
       assertServes(up, client, 1);
       assertThat(up.run("events").out()).contains("the service entities has started");

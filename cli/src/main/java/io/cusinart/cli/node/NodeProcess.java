@@ -191,21 +191,7 @@ final class NodeProcess {
             var endpoint = new HostPort(hostOf(address), address.getPort());
             commandLine.getOut().printf("node %s serves %s at %s%n", name, service, endpoint);
           }
-          if (isWildcard(address)) {
-            commandLine
-                .getOut()
-                .printf(
-                    "node %s listens on all interfaces for %s, at port %s%s%n",
-                    name, service, address.getPort(), adviceOnWildcard(service));
-          }
         });
-  }
-
-  /** Only the chat listens on all interfaces without a setting that says so. */
-  private static String adviceOnWildcard(String service) {
-    return service.equals("chat")
-        ? "; to admit only this machine, set chat.host = \"127.0.0.1\" in the file of --config"
-        : "";
   }
 
   private static boolean isWildcard(InetSocketAddress address) {

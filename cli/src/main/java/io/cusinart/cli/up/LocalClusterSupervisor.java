@@ -156,7 +156,6 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     node.log().add(line);
     node.probesIn(line).ifPresent(probes -> loop.run(() -> onProbes(node, process, probes)));
     node.serviceIn(line).ifPresent(service -> loop.run(() -> onService(node, process, service)));
-    node.openPortIn(line).ifPresent(event -> loop.run(() -> emit(event)));
     node.endpointIn(line).ifPresent(endpoint -> loop.run(() -> onUp(node, process, endpoint)));
     node.restartReasonIn(line).ifPresent(reason -> loop.run(() -> node.planRestart(reason)));
     if (line.startsWith(FAILURE_PREFIX)) {

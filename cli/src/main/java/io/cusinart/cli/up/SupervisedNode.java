@@ -91,13 +91,6 @@ final class SupervisedNode {
         : Optional.empty();
   }
 
-  /** Returns an event if this line of the output says that a port is open to other machines. */
-  Optional<SupervisorEvent> openPortIn(String line) {
-    return textAfter("listens on all interfaces", line)
-        .map(details ->
-            new SupervisorEvent.NodeListensOnAllInterfaces(name(), details, System.nanoTime()));
-  }
-
   /** Sets the address of a service, which stays listed while the node restarts. */
   void setService(String service, String address) {
     services.put(service, address);

@@ -141,13 +141,4 @@ public sealed interface SupervisorEvent {
       return Optional.of("%s serves %s at %s".formatted(node, service, endpoint));
     }
   }
-
-  /** A service of the node accepts clients from other machines too. */
-  record NodeListensOnAllInterfaces(String node, String details, long atNanos)
-      implements SupervisorEvent {
-    @Override
-    public Optional<String> line() {
-      return Optional.of("%s listens on all interfaces %s".formatted(node, details));
-    }
-  }
 }
