@@ -303,8 +303,8 @@ use_program_options() { # ARGUMENT...
   local count word previous= variables=() properties=() index=0
   [[ " $*" == *" -D"* || " $*" == *" --env"* ]] || return 0
   count=$(env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS "$jdk/bin/java" \
-    -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable -cp "$class_path" \
-    io.cusinart.cli.submit.SubmitArguments "$@" 2>/dev/null) || return 0
+    -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable -XX:ErrorFile=/dev/null \
+    -cp "$class_path" io.cusinart.cli.submit.SubmitArguments "$@" 2>/dev/null) || return 0
   for word in "${@:1:count}"; do
     index=$((index + 1))
     case $previous in
@@ -327,7 +327,29 @@ use_program_options() { # ARGUMENT...
   [[ ${#variables[@]} == 0 ]] || with_variables=(env -- "${variables[@]}")
 }
 
+# Tests if a directory is the user's, after creating it for the user alone if it is missing.
+has_own_directory() { # DIRECTORY
+  [[ -d $1 ]] || (umask 077 && mkdir -p "$1") 2>/dev/null
+  [[ ! -L $1 && -O $1 && -w $1 ]]
+}
+
+# A crash report shows options and memory, and the JVM would let everybody read it. The JVMs that
+# this one starts get the same options.
+use_private_crash_reports() {
+  local folder state=${XDG_STATE_HOME:-} report=/dev/null replay=/dev/null
+  [[ $user_options != *-XX:ErrorFile=* ]] || return 0
+  # Under sudo, HOME may be that of another user, who could not write to what root creates.
+  [[ $state == /* || ! -O ${HOME:-} ]] || state=$HOME/.local/state
+  for folder in ${state:+"$state/cusinart/crash-reports"} "${TMPDIR:-/tmp}/cusinart-crash-reports-$EUID"; do
+    [[ $folder == /* ]] && has_own_directory "$folder" || continue
+    report=${folder//\%/%%}/hs_err_pid%p.log replay=${folder//\%/%%}/replay_pid%p.log
+    break
+  done
+  flags+=("-XX:ErrorFile=$report" "-XX:ReplayDataFile=$replay")
+}
+
 exec_java() { # MAIN-CLASS ARGUMENT...
+  use_private_crash_reports
   choose_collector
   allow_final_field_mutation
   exec ${with_variables[@]+"${with_variables[@]}"} \

@@ -177,7 +177,36 @@ final class LauncherTest {
 
   private List<String> optionsOf(String command, int java) throws IOException {
     Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"" + java + "\"\n");
-    return run(Map.of(), command).lines().stream().takeWhile(word -> !word.equals("-cp")).toList();
+    return run(Map.of(), command).lines().stream()
+        .takeWhile(word -> !word.equals("-cp"))
+        .filter(word -> !word.matches("-XX:(Error|ReplayData)File=.*"))
+        .toList();
+  }
+
+  @Test
+  void crashReportsGoToTheFirstDirectoryThatIsTheUsersOwn() throws IOException {
+    Path state = directory.resolve("100% state");
+    var environment = Map.of("XDG_STATE_HOME", "" + state, "TMPDIR", "" + directory);
+    assertThat(run(environment, "status").lines())
+        .contains(
+            "-XX:ErrorFile=" + directory + "/100%% state/cusinart/crash-reports/hs_err_pid%p.log");
+    Path reports = state.resolve("cusinart/crash-reports");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(reports)))
+        .isEqualTo("rwx------");
+
+    Files.delete(reports);
+    Files.createSymbolicLink(reports, directory);
+    Path fallback =
+        directory.resolve("cusinart-crash-reports-" + Files.getAttribute(state, "unix:uid"));
+    assertThat(run(environment, "status").lines())
+        .contains("-XX:ErrorFile=" + fallback + "/hs_err_pid%p.log");
+
+    Files.delete(fallback);
+    Files.createSymbolicLink(fallback, directory);
+    assertThat(run(environment, "status").lines()).contains("-XX:ErrorFile=/dev/null");
+    assertThat(run(Map.of("JAVA_TOOL_OPTIONS", "-XX:ErrorFile=mine.log"), "status").lines())
+        .contains("status")
+        .noneMatch(word -> word.startsWith("-XX:ErrorFile"));
   }
 
   @ParameterizedTest

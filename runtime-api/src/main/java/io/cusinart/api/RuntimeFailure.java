@@ -139,7 +139,7 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
     /** Creates a failure that names the nodes, in the order in which they died. */
     public NodesDied(List<NodeId> nodes) {
       super(
-          "%d nodes died while they had it (%s); %s is not risked; if a JVM has crashed, its report is hs_err_pid*.log in the working directory of the node; %s"
+          "%d nodes died while they had it (%s); %s is not risked; if a JVM has crashed, the log of its node names the report hs_err_pid*.log; %s"
               .formatted(
                   nodes.size(),
                   String.join(", ", nodes.stream().map(NodeId::value).toList()),

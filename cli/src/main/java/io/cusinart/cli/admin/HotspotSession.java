@@ -5,6 +5,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.internal.debug.HotspotCommands;
+import io.cusinart.core.internal.files.PrivateFiles;
 import io.cusinart.core.operator.OperatorClient;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -106,7 +107,7 @@ final class HotspotSession {
   }
 
   private void download(NodeInfo worker, Path file) throws IOException {
-    Files.createDirectories(folder);
+    PrivateFiles.createDirectories(folder);
     try (OperatorClient client = endpoint.client(worker.address());
         OutputStream content = Files.newOutputStream(file)) {
       for (byte[] bytes = fetch(client); bytes.length > 0; bytes = fetch(client)) {

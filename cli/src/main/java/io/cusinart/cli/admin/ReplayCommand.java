@@ -9,15 +9,18 @@ import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.Replay;
+import io.cusinart.core.datadir.AtomicFile;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.code.CodeFile;
 import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.internal.debug.TaskRecording;
 import io.cusinart.core.internal.debug.TaskSummary;
+import io.cusinart.core.internal.files.OutputFile;
 import io.cusinart.core.jobs.JobStatus;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.ShutdownGuard;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -168,13 +171,24 @@ public final class ReplayCommand implements Callable<Integer> {
     Path file = download.saveRecording(directory.resolve(id + ".cusinart"));
     List<CodeFile> build = TaskRecording.read(file).code().files();
     if (saved != null) {
-      Files.write(saved, Files.readAllBytes(file));
+      save(file, OutputFile.of(saved));
       spec.commandLine()
           .getOut()
           .printf("saved %s; run it with Replay.of(Path.of(\"%s\")).run()%n", id, saved);
       return ExitStatus.DONE;
     }
     return run(file, saveBuild(download, build, directory), directory);
+  }
+
+  /** The input may be secret, so the copy is private, whatever mode an earlier file had. */
+  private static void save(Path recording, OutputFile target) throws IOException {
+    if (target.stream()) {
+      try (OutputStream out = target.openStream()) {
+        Files.copy(recording, out);
+      }
+    } else {
+      new AtomicFile(target.path()).replace(Files.readAllBytes(recording));
+    }
   }
 
   /** A build that {@code --lib} replaces serves only for comparison, so it may be gone. */

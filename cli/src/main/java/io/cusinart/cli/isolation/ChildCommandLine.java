@@ -8,6 +8,7 @@ import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.internal.code.BuildClassLoader;
 import io.cusinart.core.internal.environment.BuildEnvironment;
+import io.cusinart.core.internal.files.PrivateFiles;
 import io.cusinart.core.internal.isolation.ChildJvms;
 import io.cusinart.core.internal.programs.ClientSupport;
 import io.cusinart.core.program.ProgramEnvironment;
@@ -94,17 +95,13 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
                 .withAotCache()
                 .plusJvmArgs(ownOptions().filter(INHERITED_OPTION.asMatchPredicate()).toList())
                 .plusJvmArgs("-XX:+UseSerialGC", "-Xmx" + (heapBytes >> 20) + "m")
-                .plusJvmArgs(
-                    "-XX:ErrorFile="
-                        + reports().toString().replace("%", "%%")
-                        + "/hs_err_pid%p.log")
+                .plusJvmArgs(CommandJvm.crashReportOptions())
+                .plusJvmArgs(prepareReports())
                 .withArgs(socket.toString())
                 .commandLine());
     words.add(1, HostMemory.claimOption(heapBytes));
     var command = new ProcessBuilder(words).inheritIO().redirectInput(new File("/dev/null"));
     command.environment().keySet().removeAll(CommandJvm.OPTION_VARIABLES);
-    // If this fails, the JVM writes its report to the working directory.
-    var _ = reports().toFile().mkdirs();
     Process child = command.start();
     // An earlier process may have had the same id.
     var _ = reportOf(child.pid()).toFile().delete();
@@ -114,6 +111,17 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
       // Only Linux can be told to kill the child before its worker when memory runs out.
     }
     return child;
+  }
+
+  /**
+   * Returns the option that names the folder of reports. If that cannot be made private, there is
+   * none, and a report goes where that of the worker would.
+   */
+  private List<String> prepareReports() {
+    var _ = reports().toFile().mkdirs();
+    return PrivateFiles.restrict(reports())
+        ? List.of("-XX:ErrorFile=" + reports().toString().replace("%", "%%") + "/hs_err_pid%p.log")
+        : List.of();
   }
 
   private static Stream<String> ownOptions() {

@@ -2,6 +2,7 @@ package io.cusinart.cli.options;
 
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.testkit.process.JavaCommand;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,6 +32,17 @@ public final class CommandJvm {
 
   /** Returns the command line with the class path of this process, and without arguments. */
   public static JavaCommand create() {
-    return JavaCommand.of("io.cusinart.cli.Main").withName("Main");
+    return JavaCommand.of("io.cusinart.cli.Main")
+        .withName("Main")
+        .plusJvmArgs(crashReportOptions());
+  }
+
+  /**
+   * Returns the options by which the launcher sends this JVM's crash reports to a private place.
+   */
+  public static List<String> crashReportOptions() {
+    return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(each -> each.startsWith("-XX:ErrorFile=") || each.startsWith("-XX:ReplayDataFile="))
+        .toList();
   }
 }

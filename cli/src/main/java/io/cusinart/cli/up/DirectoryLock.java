@@ -2,6 +2,7 @@ package io.cusinart.cli.up;
 
 import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.datadir.ExclusiveLock;
+import io.cusinart.core.internal.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,11 +29,11 @@ final class DirectoryLock implements AutoCloseable {
     this.lock = lock;
   }
 
-  /** Creates the directory if needed and locks it. */
+  /** Locks the directory, which is private if it has to be created. */
   static DirectoryLock acquire(Path directory) {
     Path holder = directory.resolve(HOLDER);
     try {
-      Files.createDirectories(directory);
+      PrivateFiles.createDirectories(directory);
       ExclusiveLock lock =
           ExclusiveLock.tryLock(directory.resolve(NAME))
               .orElseThrow(() -> new DirectoryInUseException(directory, pidIn(holder)));

@@ -92,6 +92,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     DirectoryLock lock = DirectoryLock.acquire(settings.directory());
     boolean started = false;
     try {
+      NodeLog.restrictAll(settings.directory().resolve("logs"));
       LocalClusterSupervisor supervisor = new LocalClusterSupervisor(settings, lock);
       supervisor.loop.run(() -> supervisor.nodes.forEach(supervisor::discardRequestAndStart));
       started = true;

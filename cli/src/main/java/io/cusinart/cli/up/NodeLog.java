@@ -1,5 +1,7 @@
 package io.cusinart.cli.up;
 
+import io.cusinart.core.internal.files.PrivateFiles;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /**
  * The output of one node over all its restarts, in {@code NAME.log} and, before that, {@code
@@ -39,7 +42,7 @@ final class NodeLog implements AutoCloseable {
   static NodeLog open(Path file, long limitBytes) {
     try {
       if (file.getParent() != null) {
-        Files.createDirectories(file.getParent());
+        PrivateFiles.createDirectories(file.getParent());
       }
       OutputStream out = append(file);
       return new NodeLog(file, limitBytes, out, Files.size(file));
@@ -50,7 +53,19 @@ final class NodeLog implements AutoCloseable {
   }
 
   private static OutputStream append(Path file) throws IOException {
-    return Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    if (Files.notExists(file)) {
+      PrivateFiles.createFile(file);
+    }
+    return Files.newOutputStream(file, StandardOpenOption.APPEND);
+  }
+
+  /**
+   * Makes the existing logs of all nodes private, also of those that no longer run. The folder
+   * keeps its mode, because with {@code --dir .} it may hold the user's own logs.
+   */
+  static void restrictAll(Path folder) {
+    File[] logs = folder.toFile().listFiles((_, name) -> name.matches("node-\\d+\\.log(\\.1)?"));
+    Stream.ofNullable(logs).flatMap(Stream::of).map(File::toPath).forEach(PrivateFiles::restrict);
   }
 
   Path file() {

@@ -17,6 +17,7 @@ import io.cusinart.testkit.process.ProcessGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -67,6 +68,27 @@ final class LocalClusterSupervisorTest {
       NodeStatus first = nodes.getFirst();
       awaitLine("node-1 is up at %s (pid %d)".formatted(first.nodeEndpoint(), first.pid()));
     }
+  }
+
+  @Test
+  void logsOfEarlierRunsBecomePrivateAndTheUsersFilesKeepTheirModes() throws IOException {
+    var openToAll = PosixFilePermissions.fromString("rwxr-xr-x");
+    Path logs = Files.createDirectory(directory.resolve("logs"));
+    List<Path> ours = List.of(logs.resolve("node-1.log"), logs.resolve("node-7.log.1"));
+    List<Path> theirs = List.of(directory, logs, Files.createFile(logs.resolve("shop.log")));
+    for (Path each : ours) {
+      Files.setPosixFilePermissions(Files.createFile(each), openToAll);
+    }
+    for (Path each : theirs) {
+      Files.setPosixFilePermissions(each, openToAll);
+    }
+
+    LocalClusterSupervisor.start(settings(1, "good")).close();
+
+    assertThat(ours)
+        .map(each -> PosixFilePermissions.toString(Files.getPosixFilePermissions(each)))
+        .containsOnly("rw-------");
+    assertThat(theirs).map(each -> Files.getPosixFilePermissions(each)).containsOnly(openToAll);
   }
 
   @Test

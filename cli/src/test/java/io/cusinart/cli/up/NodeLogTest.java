@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,8 @@ final class NodeLogTest {
     assertThat(Files.size(file)).isBetween(1L, 111L);
     assertThat(Files.readAllLines(file)).last().isEqualTo("line 00999");
     assertThat(directory.resolve("logs")).isDirectoryNotContaining("glob:**.2");
+    assertThat(List.of(Files.getPosixFilePermissions(file), Files.getPosixFilePermissions(old)))
+        .containsOnly(PosixFilePermissions.fromString("rw-------"));
   }
 
   @Test

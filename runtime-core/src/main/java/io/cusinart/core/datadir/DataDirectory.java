@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -79,6 +80,8 @@ public final class DataDirectory implements AutoCloseable {
       try {
         var opened = new DataDirectory(path, identify(path, cluster, node), lock);
         opened.startedAgain();
+        // A directory that the user has created may be open to all.
+        var _ = PrivateFiles.restrict(path.resolve(PARTS));
         return opened;
       } catch (IOException | RuntimeException failed) {
         lock.close();
@@ -216,7 +219,7 @@ public final class DataDirectory implements AutoCloseable {
     Path folder = path.resolve(PARTS).resolve(part);
     try {
       if (!Files.isDirectory(folder)) {
-        Files.createDirectories(folder);
+        PrivateFiles.createDirectories(folder);
         AtomicFile.force(path.resolve(PARTS));
         AtomicFile.force(path);
       }

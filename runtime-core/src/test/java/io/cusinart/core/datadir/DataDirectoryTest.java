@@ -56,6 +56,24 @@ final class DataDirectoryTest {
     }
   }
 
+  @Test
+  void partsArePrivateInADirectoryThatKeepsItsMode() throws IOException {
+    var openToAll = PosixFilePermissions.fromString("rwxr-xr-x");
+    var ownerOnly = PosixFilePermissions.fromString("rwx------");
+    Files.setPosixFilePermissions(Files.createDirectory(path()), openToAll);
+    Path parts = path().resolve("parts");
+    try (DataDirectory data = open()) {
+      assertThat(data.of("kvs")).hasParent(parts);
+    }
+    assertThat(Files.getPosixFilePermissions(parts)).isEqualTo(ownerOnly);
+
+    Files.setPosixFilePermissions(parts, openToAll);
+    open().close();
+
+    assertThat(Files.getPosixFilePermissions(parts)).isEqualTo(ownerOnly);
+    assertThat(Files.getPosixFilePermissions(path())).isEqualTo(openToAll);
+  }
+
   /** Turns red when node.id is not compared. */
   @Test
   void dataDirectoryOfAnotherNodeOrClusterIsRejected() {

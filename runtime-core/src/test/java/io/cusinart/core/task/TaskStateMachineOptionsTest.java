@@ -288,7 +288,7 @@ final class TaskStateMachineOptionsTest {
                   assertThat(((TaskOutcome.Failed) end.outcome()).cause())
                       .isInstanceOf(RuntimeFailure.NodesDied.class)
                       .hasMessage(
-                          "2 nodes died while they had it (n1, n2); a third is not risked; if a JVM has crashed, its report is hs_err_pid*.log in the working directory of the node; `submit --isolate` or DistributedComputation.isolated runs such tasks in child JVMs"));
+                          "2 nodes died while they had it (n1, n2); a third is not risked; if a JVM has crashed, the log of its node names the report hs_err_pid*.log; `submit --isolate` or DistributedComputation.isolated runs such tasks in child JVMs"));
     }
 
     // Fails if only confirmed deaths count: a third node would be at risk while the second is

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.core.datadir.DiskSpace;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.blocks.StoredValue.Chunk;
+import io.cusinart.core.internal.files.PrivateFiles;
 import io.cusinart.core.serialization.Payload;
 import java.io.BufferedOutputStream;
 import java.io.File;
@@ -63,6 +64,7 @@ final class SpillFiles {
   private synchronized Path directory() throws IOException {
     if (directory == null) {
       directory = configured.isPresent() ? configured.get() : TemporaryDirectory.create();
+      var _ = PrivateFiles.restrict(directory);
     }
     return directory;
   }
@@ -113,7 +115,7 @@ final class SpillFiles {
     if (totalBytes + moreBytes > maxBytes) {
       throw new IOException("they would take more than %s bytes there".formatted(maxBytes));
     }
-    requireFreeSpace(Files.createDirectories(directory()), moreBytes);
+    requireFreeSpace(PrivateFiles.createDirectories(directory()), moreBytes);
   }
 
   private void requireFreeSpace(Path place, long moreBytes) throws IOException {

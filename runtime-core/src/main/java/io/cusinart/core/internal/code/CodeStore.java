@@ -4,6 +4,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.DiskSpace;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.internal.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -124,13 +125,14 @@ final class CodeStore {
   private synchronized Path directory() throws IOException {
     if (directory == null) {
       directory = configured.isPresent() ? configured.get() : TemporaryDirectory.create();
+      var _ = PrivateFiles.restrict(directory);
     }
     return directory;
   }
 
   private synchronized HashedFiles open() throws IOException {
     if (stored == null) {
-      try (Stream<Path> files = Files.list(Files.createDirectories(directory()))) {
+      try (Stream<Path> files = Files.list(PrivateFiles.createDirectories(directory()))) {
         // The remains of a transfer during which the node was killed.
         files
             .filter(file -> !file.toString().endsWith(JAR))
@@ -150,7 +152,7 @@ final class CodeStore {
           "the builds in use need %s bytes, more than %s %s; raise it, or wait until other programs have ended"
               .formatted(needed, CodeSettings.MAX_STORE_BYTES, maxBytes));
     }
-    long room = reserve.roomOn(ServiceReserve.spaceAt(Files.createDirectories(directory())));
+    long room = reserve.roomOn(ServiceReserve.spaceAt(PrivateFiles.createDirectories(directory())));
     long limit = Math.min(maxBytes, room + store.totalBytes());
     Map<String, Long> present = store.sizes();
     long missing =

@@ -3,15 +3,19 @@ package io.cusinart.core.internal.debug;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.execution.RunningAttempt;
 import io.cusinart.core.internal.code.CodeFile;
+import io.cusinart.core.internal.files.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import jdk.jfr.FlightRecorder;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
@@ -25,6 +29,10 @@ final class FlightRecording {
 
   /** Room for the recording and two copies. The recorder ends the JVM if it cannot write. */
   private static final long MIN_FREE_MEGABYTES = 100;
+
+  /** The parent of the recorder's files. Its default is the system's temporary directory. */
+  private static final Path REPOSITORY =
+      TemporaryDirectory.deleteOnExit(TemporaryDirectory.newPath());
 
   private final Recording recording;
   private final Runnable counter;
@@ -42,6 +50,7 @@ final class FlightRecording {
       throw new IllegalStateException(
           "%s must be writable and have %s MB free".formatted(folder, MIN_FREE_MEGABYTES));
     }
+    usePrivateRepository();
     counter = () -> TaskStatesEvent.of(attempts.get()).commit();
     recording = new Recording();
     recording.setName("cusinart hotspots");
@@ -52,6 +61,25 @@ final class FlightRecording {
     FlightRecorder.addPeriodicEvent(TaskStatesEvent.class, counter);
     recording.start();
     touch();
+  }
+
+  /** Also moves the dump that follows a crash. A recording that is under way keeps its place. */
+  private static void usePrivateRepository() {
+    if (!FlightRecorder.getFlightRecorder().getRecordings().isEmpty()) {
+      return;
+    }
+    try {
+      String path = "\"" + PrivateFiles.createDirectories(REPOSITORY) + "\"";
+      ManagementFactory.getPlatformMBeanServer()
+          .invoke(
+              new ObjectName("com.sun.management:type=DiagnosticCommand"),
+              "jfrConfigure",
+              new Object[] {new String[] {"repositorypath=" + path, "dumppath=" + path}},
+              new String[] {String[].class.getName()});
+    } catch (IOException | JMException failed) {
+      throw new IllegalStateException(
+          "%s cannot be used: %s".formatted(REPOSITORY, failed), failed);
+    }
   }
 
   void touch() {

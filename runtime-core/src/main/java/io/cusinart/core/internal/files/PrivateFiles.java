@@ -1,0 +1,42 @@
+package io.cusinart.core.internal.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** Keeps files from the other accounts of the machine. Stateless; methods block. */
+public final class PrivateFiles {
+
+  private static final String DIRECTORY = "rwx------";
+  private static final String FILE = "rw-------";
+
+  private PrivateFiles() {}
+
+  /** Creates a directory and its parents for their owner. Those that exist keep their modes. */
+  public static Path createDirectories(Path directory) throws IOException {
+    return Files.createDirectories(
+        directory,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(DIRECTORY)));
+  }
+
+  /** Creates an empty file for its owner. It must not exist. */
+  public static void createFile(Path file) throws IOException {
+    Files.createFile(
+        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE)));
+  }
+
+  /**
+   * Makes a file or directory private. Returns false if it is missing, belongs to another account,
+   * or is on a file system that is read-only or has fixed modes.
+   */
+  public static boolean restrict(Path path) {
+    try {
+      Files.setPosixFilePermissions(
+          path, PosixFilePermissions.fromString(Files.isDirectory(path) ? DIRECTORY : FILE));
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}
