@@ -70,7 +70,7 @@ public record ClusterFile(
       String text =
           JSON.writerWithDefaultPrettyPrinter()
               .writeValueAsString(UpClusters.FORMAT.addVersion(this));
-      // Other users of the machine may find the cluster with --dir.
+      // Allowed accounts may find the cluster with --dir, if they can enter the directory.
       AtomicFile.withDefaultPermissions(directory.resolve(NAME))
           .replace((text + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException | UncheckedIOException e) {

@@ -276,14 +276,14 @@ final class LocalClusterSupervisorTest {
             .withListener(events::add);
     try (var supervisor = LocalClusterSupervisor.start(settings)) {
       awaitEvent(NodeUp.class::isInstance);
-      new ClusterStart(supervisor, Path.of("d")).awaitNodes(TIMEOUT);
+      new ClusterStart(supervisor, Path.of("my data")).awaitNodes(TIMEOUT);
       awaitEvent(NodeGaveUp.class::isInstance);
       assertThat(lines).noneMatch(line -> line.contains("nodes are up"));
 
       mode.set("good");
       var _ = StartRequests.startAgain(directory, "node-2", TIMEOUT);
 
-      awaitLine("2 nodes are up; `cusinart status --dir d` shows them");
+      awaitLine("2 nodes are up; `cusinart status --dir 'my data'` shows them");
       assertThat(lines).anyMatch(line -> line.contains("the others keep running"));
     }
   }

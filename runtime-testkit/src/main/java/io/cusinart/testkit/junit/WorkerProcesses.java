@@ -8,6 +8,9 @@ import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessGroup;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +55,7 @@ final class WorkerProcesses implements AutoCloseable {
   /** Parent of the workers' data directories; empty if they have none. */
   private final Optional<Path> data;
 
+  private final Path crashReports = createCrashReports();
   private final ProcessGroup group = ProcessGroup.open();
   private final ProcessNetwork network = new ProcessNetwork(AllowedAccounts.own()::admits);
   private final Map<String, NodePorts> nodePorts = new TreeMap<>();
@@ -98,6 +102,17 @@ final class WorkerProcesses implements AutoCloseable {
     others.forEach(this::awaitUp);
   }
 
+  /** Creates a private directory, which outlives this JVM only if it contains a report. */
+  private static Path createCrashReports() {
+    try {
+      Path directory = Files.createTempDirectory("cusinart-crash-reports-");
+      directory.toFile().deleteOnExit();
+      return directory;
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
   private synchronized void launch(String name, List<String> seeds) {
     NodePorts own = portsOf(name);
     if (processes.containsKey(name)) {
@@ -112,7 +127,7 @@ final class WorkerProcesses implements AutoCloseable {
             JavaCommand.of(ClusterWorkerMain.class)
                 .quickJvm()
                 .withAotCache()
-                .plusJvmArgs("-Xmx256m")
+                .plusJvmArgs("-Xmx256m", "-XX:ErrorFile=" + crashReports + "/hs_err_pid%p.log")
                 .plusJvmArgs(
                     "-Dcusinart.transport.advertised-port=" + own.nodeRelay(),
                     "-Dcusinart.transport.actor-port=" + own.actorsRelay(),
