@@ -114,18 +114,7 @@ final class OtherAccountsIT {
     assertActorPortIsGuarded(node.path("pid").asLong(), node);
     JsonNode services = node.path("services");
     String redis = services.path("kvs").asText();
-    String log = services.path("log").asText();
-    assertThat(run(STRANGER, 0, exchange(redis, "SET key theirs\\r\\n", "DENIED")))
-        .contains(REFUSAL);
-    assertThat(run(STRANGER, 0, "curl -s " + log + " -d '{\"record\":{\"text\":\"theirs\"}}'"))
-        .contains(REFUSAL);
-    assertThat(
-            run(STRANGER, 0, exchange(log, "PRI * HTTP/2.0\\r\\n\\r\\nSM\\r\\n\\r\\n", "accounts")))
-        .contains(REFUSAL)
-        .doesNotContain("403");
-    assertThat(run(OWNER, 0, exchange(redis, "EXISTS key\\r\\n", ":"))).contains(":0");
-    assertThat(run(OWNER, 0, "curl -s " + log + " -d '{\"record\":{\"text\":\"ours\"}}'"))
-        .containsPattern("\"offset\": *\"?0");
+    assertWritesAreRefused(redis, services.path("log").asText());
 
     String dashboard = up.awaitOutput("dashboard.*(http://\\S+/)").group(1);
     Map<String, String> requests =
@@ -148,6 +137,20 @@ final class OtherAccountsIT {
     assertThat(
             run(STRANGER, 0, exchange(services.path("chat").asText(), "guest\\nhello\\n", "guest")))
         .contains("guest");
+  }
+
+  private void assertWritesAreRefused(String redis, String log) throws IOException {
+    assertThat(run(STRANGER, 0, exchange(redis, "SET key theirs\\r\\n", "DENIED")))
+        .contains(REFUSAL);
+    assertThat(run(STRANGER, 0, "curl -s " + log + " -d '{\"record\":{\"text\":\"theirs\"}}'"))
+        .contains(REFUSAL);
+    assertThat(
+            run(STRANGER, 0, exchange(log, "PRI * HTTP/2.0\\r\\n\\r\\nSM\\r\\n\\r\\n", "accounts")))
+        .contains(REFUSAL)
+        .doesNotContain("403");
+    assertThat(run(OWNER, 0, exchange(redis, "EXISTS key\\r\\n", ":"))).contains(":0");
+    assertThat(run(OWNER, 0, "curl -s " + log + " -d '{\"record\":{\"text\":\"ours\"}}'"))
+        .containsPattern("\"offset\": *\"?0");
   }
 
   private void assertNodePortIsGuarded(String address) throws IOException {

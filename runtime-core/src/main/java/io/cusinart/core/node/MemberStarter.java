@@ -126,7 +126,7 @@ final class MemberStarter implements IncarnationStarter {
     if (state.dependencies().identity().isPresent()) {
       return ActorSystem.create(guardian, settings.cluster(), setup);
     }
-    var check = new ArteryAccountCheck(state.dependencies().accounts());
+    var check = new ArteryAccountCheck(state.accounts());
     ActorSystem<NodeGuardian.Command> system =
         ActorSystem.create(guardian, settings.cluster(), setup.withSetup(check));
     check.requireInstalled(system::terminate);

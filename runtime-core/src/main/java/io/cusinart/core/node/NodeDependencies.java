@@ -5,7 +5,6 @@ import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.scheduling.TaskScheduler;
-import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.PluginOptions;
@@ -32,7 +31,6 @@ import org.slf4j.LoggerFactory;
  *     tests
  * @param loader class loader of the application
  * @param identity TLS identity of this node; empty without TLS
- * @param accounts the accounts that may use ports without authentication
  * @param live settings that may change while the node runs
  */
 record NodeDependencies(
@@ -43,7 +41,6 @@ record NodeDependencies(
     Function<Options, TaskStateMachine> stateMachines,
     ClassLoader loader,
     Optional<TlsIdentity> identity,
-    AllowedAccounts accounts,
     LiveSettings live) {
 
   /**
@@ -89,7 +86,6 @@ record NodeDependencies(
         stateMachines,
         loader,
         identity,
-        AllowedAccounts.of(settings),
         live);
   }
 

@@ -78,6 +78,7 @@ final class NodeDiagnostics implements AutoCloseable {
    */
   NodeDiagnostics(
       NodeDependencies dependencies,
+      AllowedAccounts accounts,
       Optional<DataDirectory> data,
       OperatorService operators,
       Supplier<Optional<String>> outsideReason) {
@@ -106,8 +107,7 @@ final class NodeDiagnostics implements AutoCloseable {
     runner.onChange(new HealthIssueLogger(node, LOG, System::nanoTime));
     live.configurators().onChange(this::recordSettingChange);
     try {
-      this.probeServer =
-          startProbeServer(settings.kernel().health().http(), dependencies.accounts());
+      this.probeServer = startProbeServer(settings.kernel().health().http(), accounts);
     } catch (RuntimeException failed) {
       runner.close();
       events.close();

@@ -104,7 +104,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
     registry.provideBuiltIn(Configurators.class, rejoinState.live().configurators());
     registry.provideBuiltIn(NodeControl.class, control());
     rejoinState.identity().ifPresent(each -> registry.provideBuiltIn(TlsIdentity.class, each));
-    registry.provideBuiltIn(AllowedAccounts.class, rejoinState.dependencies().accounts());
+    registry.provideBuiltIn(AllowedAccounts.class, rejoinState.accounts());
     registry.provideBuiltIn(NodeMemory.class, memory);
     registry.provideBuiltIn(
         AddressProbe.class, new NetworkProbe(rejoinState.settings(), rejoinState.streams()));

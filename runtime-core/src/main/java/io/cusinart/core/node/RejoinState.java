@@ -22,6 +22,7 @@ import io.cusinart.core.operator.NodeStatusView;
 import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.operator.OperatorService;
 import io.cusinart.core.scheduling.KeyOwnerRegistry;
+import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.KernelServices;
@@ -52,6 +53,7 @@ final class RejoinState {
   private static final String STARTING = "it is starting";
 
   private final NodeDependencies dependencies;
+  private final AllowedAccounts accounts;
   private final NodeManager nodes = new NodeManager();
   private final ClusterMembership membership;
   private final Optional<DataDirectory> data;
@@ -82,6 +84,7 @@ final class RejoinState {
   RejoinState(NodeSettings settings, NodeDependencies dependencies) {
     this.settings = settings;
     this.dependencies = dependencies;
+    this.accounts = AllowedAccounts.of(settings);
     this.address = new NodeAddress(settings, dependencies.identity());
     this.membership =
         new ClusterMembership(
@@ -101,7 +104,8 @@ final class RejoinState {
     this.operators = OperatorService.create(streams, router);
     this.handover = new NodeHandover(operators.admin());
     try {
-      this.diagnostics = new NodeDiagnostics(dependencies, data, operators, () -> outsideReason());
+      this.diagnostics =
+          new NodeDiagnostics(dependencies, accounts, data, operators, () -> outsideReason());
     } catch (RuntimeException failed) {
       streams.close();
       data.ifPresent(DataDirectory::close);
@@ -183,8 +187,7 @@ final class RejoinState {
   private StreamManager startStreams(int port) {
     try {
       StreamManager started =
-          StreamManager.startForNode(
-              settings, port, dependencies.identity(), dependencies.accounts());
+          StreamManager.startForNode(settings, port, dependencies.identity(), accounts);
       if (!settings.bind().isEmpty()) {
         started.advertise(settings.host());
       }
@@ -192,6 +195,10 @@ final class RejoinState {
     } catch (RuntimeFailure.Invalid unbindable) {
       throw address.explainBindFailure(unbindable);
     }
+  }
+
+  AllowedAccounts accounts() {
+    return accounts;
   }
 
   HostPort advertised() {

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * The listening socket of a node, which can be closed and bound again at the same port.
@@ -26,7 +25,7 @@ final class ServerBinding {
 
   private final EventLoopGroup group;
   private final Optional<AllowedAccounts> accounts;
-  private final Consumer<Channel> accepted;
+  private final Pipelines pipelines;
   private volatile InetSocketAddress address;
   private volatile Channel bound;
   private volatile boolean ended;
@@ -36,7 +35,7 @@ final class ServerBinding {
    *
    * @param port the port; 0 for a free one
    * @param accounts the accounts that may connect; empty if certificates decide that
-   * @param accepted initializes the pipeline of each accepted connection
+   * @param pipelines initializes the pipeline of each accepted connection
    * @throws RuntimeFailure.Invalid if the address cannot be bound
    */
   ServerBinding(
@@ -44,10 +43,10 @@ final class ServerBinding {
       String host,
       int port,
       Optional<AllowedAccounts> accounts,
-      Consumer<Channel> accepted) {
+      Pipelines pipelines) {
     this.accounts = accounts;
     this.group = group;
-    this.accepted = accepted;
+    this.pipelines = pipelines;
     this.bound = bind(new InetSocketAddress(host, port));
     this.address = (InetSocketAddress) bound.localAddress();
   }
@@ -59,7 +58,7 @@ final class ServerBinding {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    accepted.accept(channel);
+                    pipelines.initialize(channel, null);
                   }
                 });
     accounts.ifPresent(each -> bootstrap.handler(new AccountGuard(each, ServerBinding::refusal)));

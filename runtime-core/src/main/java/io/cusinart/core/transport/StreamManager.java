@@ -10,7 +10,6 @@ import io.cusinart.core.services.PeerId;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.TransportSettings;
-import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -24,7 +23,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -103,10 +101,9 @@ public final class StreamManager implements AutoCloseable {
             () -> settings().pool().connectionsPerPeer(),
             (peer, pool) -> connector.connect(peer, pool, settings().pool()));
     Optional<AllowedAccounts> checked = Optional.of(accounts).filter(_ -> identity.isEmpty());
-    Consumer<Channel> accepted = channel -> pipelines.initialize(channel, null);
     try {
       this.listening =
-          host.map(each -> new ServerBinding(group, each, port, checked, accepted)).orElse(null);
+          host.map(each -> new ServerBinding(group, each, port, checked, pipelines)).orElse(null);
     } catch (RuntimeException failed) {
       var _ = group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       throw failed;
@@ -145,11 +142,6 @@ public final class StreamManager implements AutoCloseable {
   /** Starts a manager that listens at a free port, without TLS. */
   public static StreamManager start(TransportSettings settings, String host) {
     return start(settings, host, 0, Optional.empty());
-  }
-
-  /** Starts a manager that listens at a free port, with TLS. */
-  public static StreamManager start(TransportSettings settings, String host, TlsIdentity identity) {
-    return start(settings, host, 0, Optional.of(identity));
   }
 
   /** Creates a manager that opens streams but does not listen, for command-line tools. */

@@ -16,6 +16,7 @@ import io.cusinart.core.transport.StreamManager;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -42,7 +43,8 @@ final class ChannelPeerTest {
     return StreamManager.start(
         NodeSettings.defaults().kernel().transport(),
         "127.0.0.1",
-        TlsIdentity.load(authority.node(directory, name), InstantSource.system()));
+        0,
+        Optional.of(TlsIdentity.load(authority.node(directory, name), InstantSource.system())));
   }
 
   @AfterEach

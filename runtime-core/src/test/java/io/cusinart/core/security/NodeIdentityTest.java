@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,7 +92,8 @@ final class NodeIdentityTest {
     TlsIdentity rejected = TlsIdentity.load(own, InstantSource.system());
 
     try (var streams =
-        StreamManager.start(NodeSettings.defaults().kernel().transport(), "127.0.0.1", peer)) {
+        StreamManager.start(
+            NodeSettings.defaults().kernel().transport(), "127.0.0.1", 0, Optional.of(peer))) {
       var address = new HostPort("127.0.0.1", streams.address().getPort());
       assertThat(NodeIdentity.expiryOfPeer(rejected, address)).contains(peer.expires());
     }

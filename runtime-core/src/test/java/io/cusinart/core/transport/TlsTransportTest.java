@@ -91,7 +91,8 @@ final class TlsTransportTest {
   }
 
   private StreamManager start(TlsIdentity identity) {
-    var manager = StreamManager.start(Peers.settings(Peers.pool()), "127.0.0.1", identity);
+    var manager =
+        StreamManager.start(Peers.settings(Peers.pool()), "127.0.0.1", 0, Optional.of(identity));
     started.add(manager);
     return manager;
   }
@@ -370,7 +371,8 @@ final class TlsTransportTest {
     var pool =
         new PoolSettings(
             2, TIMEOUT, 1, Duration.ofMillis(777), brief, brief, brief.multipliedBy(2));
-    var client = StreamManager.start(Peers.settings(pool), "127.0.0.1", serverIdentity);
+    var client =
+        StreamManager.start(Peers.settings(pool), "127.0.0.1", 0, Optional.of(serverIdentity));
     started.add(client);
     try (var silent = new ServerSocket(0, 1, server.address().getAddress())) {
       var opened =
@@ -395,7 +397,8 @@ final class TlsTransportTest {
         StreamManager.start(
             Peers.settings(Peers.withNegotiateTimeout(Duration.ofMillis(300))),
             "127.0.0.1",
-            serverIdentity);
+            0,
+            Optional.of(serverIdentity));
     started.add(server);
     try (var silent = new Peers.RawPeer(new Socket(server.address().getAddress(), port()))) {
       silent.expectEnd();
@@ -414,7 +417,7 @@ final class TlsTransportTest {
     var pool = new PoolSettings(2, timeout, 1, timeout, timeout, timeout, timeout.multipliedBy(2));
     TransportSettings like = Peers.settings(pool);
     var settings = new TransportSettings(true, 0, 0, 1, 1_024, pool, like.channel());
-    server = StreamManager.start(settings, "127.0.0.1", serverIdentity);
+    server = StreamManager.start(settings, "127.0.0.1", 0, Optional.of(serverIdentity));
     started.add(server);
     registerHandler();
     int beyond = 20;

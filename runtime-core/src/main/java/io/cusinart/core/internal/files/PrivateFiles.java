@@ -15,9 +15,11 @@ public final class PrivateFiles {
 
   /** Creates a directory and its parents for their owner. Those that exist keep their modes. */
   public static Path createDirectories(Path directory) throws IOException {
-    return Files.createDirectories(
-        directory,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(DIRECTORY)));
+    return Files.isDirectory(directory)
+        ? directory
+        : Files.createDirectories(
+            directory,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(DIRECTORY)));
   }
 
   /** Creates an empty file for its owner. It must not exist. */
@@ -35,7 +37,7 @@ public final class PrivateFiles {
       Files.setPosixFilePermissions(
           path, PosixFilePermissions.fromString(Files.isDirectory(path) ? DIRECTORY : FILE));
       return true;
-    } catch (IOException _) {
+    } catch (IOException | UnsupportedOperationException _) {
       return false;
     }
   }
