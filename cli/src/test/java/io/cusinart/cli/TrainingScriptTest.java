@@ -92,6 +92,7 @@ final class TrainingScriptTest {
     builder.environment().put("JAVA_HOME", directory.resolve("a jdk").toString());
     builder.environment().put("REAL_JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("TMPDIR", directory.resolve("tmp").toString());
+    builder.environment().put("XDG_STATE_HOME", directory.resolve("state").toString());
     builder
         .environment()
         .put(
@@ -180,7 +181,7 @@ final class TrainingScriptTest {
   void trainingHasTheLowestPriorityAndNothingOfItsCaller() throws Exception {
     var _ =
         holdTraining(
-            "CUSINART_PROFILE=private CUSINART_RUN_FILE=private JAVA_TOOL_OPTIONS=-Dprivate"
+            "HOME=$PWD CUSINART_PROFILE=private CUSINART_RUN_FILE=private JAVA_TOOL_OPTIONS=-Dprivate"
                 + " XDG_STATE_HOME=private cusinart status 7>private 8>&7 9>&7 10>&7 57>&7 <private");
 
     assertThat(directory.resolve("facts"))
