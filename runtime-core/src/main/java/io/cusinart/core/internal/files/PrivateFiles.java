@@ -3,7 +3,9 @@ package io.cusinart.core.internal.files;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /** Keeps files from the other accounts of the machine. Stateless; methods block. */
 public final class PrivateFiles {
@@ -22,10 +24,13 @@ public final class PrivateFiles {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(DIRECTORY)));
   }
 
-  /** Creates an empty file for its owner. It must not exist. */
+  /** Creates an empty file for its owner, also behind a link. One that exists is not changed. */
   public static void createFile(Path file) throws IOException {
-    Files.createFile(
-        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE)));
+    Files.newByteChannel(
+            file,
+            Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE)))
+        .close();
   }
 
   /**
