@@ -54,15 +54,15 @@
     <pekko.modules.version>${pekko.version}</pekko.modules.version>
 
     <!-- Run-time libraries beside those of the BOM -->
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <commons-io.version>2.22.0</commons-io.version>
     <picocli.version>4.7.7</picocli.version>
     <jfr-converter.version>4.5</jfr-converter.version>
     <jspecify.version>1.0.1</jspecify.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <uplot.version>1.6.30</uplot.version>
 
     <!-- Benchmarks -->
@@ -71,16 +71,16 @@
     <!-- Tests -->
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
-    <testng.version>7.3.0</testng.version>
-    <selenium.version>4.53.0</selenium.version>
+    <testng.version>7.13.0</testng.version>
+    <selenium.version>4.55.0</selenium.version>
     <!-- Also a peer of the benchmarks. -->
-    <duckdb.version>1.5.6.0</duckdb.version>
+    <duckdb.version>2.0.1.0</duckdb.version>
 
     <!-- Build -->
-    <errorprone.version>2.50.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <!-- The checks other than NullAway also run only with -Plong, because they triple the time of compilation. -->
     <errorprone.selection>-XepDisableAllChecks</errorprone.selection>
     <compiler.checks>-Xplugin:ErrorProne ${errorprone.selection} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec -XepExcludedPaths:.*/generated-sources/.*</compiler.checks>
@@ -88,7 +88,7 @@
     <compiler.test.checks>-g</compiler.test.checks>
     <!-- Set by the profile huge-pages. An argument of the compiler cannot be empty. -->
     <compiler.jvm.pages>-XX:-UseLargePages</compiler.jvm.pages>
-    <nullaway.version>0.13.8</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
 
     <!-- What the JVMs of tests need to be quiet on JDK 25 -->
@@ -370,7 +370,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifestEntries>
@@ -402,7 +402,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <goals>
@@ -466,7 +466,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${test.jvm.args}</argLine>
           <forkCount>${test.forks}</forkCount>
@@ -489,7 +489,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <goals>
@@ -522,7 +522,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id>
@@ -532,7 +532,7 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
@@ -568,7 +568,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>source</id>
@@ -637,7 +637,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
-        <version>3.1.4</version>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <!-- Would run before the two plugins above. -->

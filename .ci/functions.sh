@@ -42,21 +42,38 @@ install_tools() {
   }
   # Tests look for mkfs.ext4 and nft on the PATH.
   PATH=$PATH:/usr/sbin:/sbin
-  command -v mvn >/dev/null || install maven
   find_jdk_25 >/dev/null || install openjdk-25-jdk-headless || true
   jdk=$(require_jdk_25) || exit 1
+  require_maven
   local package
-  for package in redis-server redis-tools python3-redis node-redis prometheus \
+  for package in redis-server redis-tools python3-redis prometheus \
     rclone awscli s3cmd python3-boto3 curl protobuf-compiler python3-grpcio python3-protobuf \
     iproute2 nftables strace e2fsprogs openssl openssh-server fonts-dejavu-core; do
     [[ $(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null) == installed ]] ||
       install "$package" || echo "$package is not installed: its tests are skipped"
   done
-  [[ -x /usr/bin/node ]] || install nodejs || echo "nodejs is not installed: its tests are skipped"
+  install_node_redis || echo "node-redis is not installed (needs Node.js 26): its tests are skipped"
   # On Ubuntu, these packages would replace a working browser with a snap.
   hash chromium chromedriver 2>/dev/null || install chromium chromium-driver ||
     echo "chromium is not installed: its tests are skipped"
   install_from_conda_forge kubectl kubernetes-client=1.34
+}
+
+# Puts the project's wrapper on the PATH as mvn, unless Maven 3.10 or newer is there.
+require_maven() {
+  local folder=${XDG_CACHE_HOME:-$HOME/.cache}/cusinart-ci/maven
+  [[ ! $(JAVA_HOME=$jdk mvn -B --version 2>/dev/null) =~ Maven\ (3\.[1-9][0-9]|[4-9]) ]] || return 0
+  mkdir -p "$folder"
+  printf '#!/usr/bin/env bash\nexec %q "$@"\n' "$PWD/mvnw" >"$folder/mvn"
+  chmod +x "$folder/mvn"
+  PATH=$folder:$PATH
+}
+
+install_node_redis() {
+  local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/cusinart-ci/node-redis
+  mkdir -p "$prefix" && cp kvs-sample/src/test/node/package*.json "$prefix" &&
+    npm ci --prefix "$prefix" --engine-strict --ignore-scripts --prefer-offline --silent &&
+    export NODE_PATH=$prefix/node_modules
 }
 
 install_from_conda_forge() { # PROGRAM PACKAGE
@@ -105,11 +122,9 @@ conclude() { # PROJECT...
 }
 
 # Runs Maven without the optimizing JIT compiler, whose work would compete with the tests.
-# The long tests use the fixed seed too, unless TEST_SEED is set. Downloads are not resumable,
-# because concurrent jobs that download the same artifact would share its partial file.
+# The long tests use the fixed seed too, unless TEST_SEED is set.
 maven() { # ARGUMENT...
   MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -B -ntp \
-    -Daether.connector.resumeDownloads=false \
     "-Dcusinart.test.seed=${TEST_SEED:-1}" "${skipped_parts[@]}" "$@"
 }
 
@@ -127,11 +142,11 @@ create_repository() { # FOLDER
 # Compiles in Maven's own JVM, so that the compiler warms up once and not twice per module.
 # Needs -Pquick, because that JVM lacks the exports for Error Prone.
 build() { # ARGUMENT...
-  local options=(-Xms512m -XX:ReservedCodeCacheSize=240m)
   # The muted logger warns once per module that the toolchains plugin is not marked as thread-safe.
+  local options=(-Xms512m -XX:ReservedCodeCacheSize=240m
+    -Dorg.slf4j.simpleLogger.log.org.apache.maven.lifecycle.internal.builder.BuilderCommon=error)
   JAVA_HOME=$jdk MAVEN_OPTS="${options[*]} ${MAVEN_OPTS:-}" maven -T2 -DskipTests \
-    -Dmaven.compiler.fork=false package "$@" \
-    -Dorg.slf4j.simpleLogger.log.org.apache.maven.lifecycle.internal.builder.BuilderCommon=error
+    -Dmaven.compiler.fork=false package "$@"
 }
 
 # The formatter needs Maven itself on the JDK 25.

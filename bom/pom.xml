@@ -20,13 +20,14 @@
     <pekko.version>1.7.0</pekko.version>
     <scala.version>2.13.18</scala.version>
     <config.version>1.4.10</config.version>
-    <jackson.version>2.23.0</jackson.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <jackson.version>2.23.1</jackson.version>
+    <netty.version>4.2.22.Final</netty.version>
     <kryo.version>5.7.1</kryo.version>
-    <lz4.version>1.14.1</lz4.version>
+    <lz4.version>1.17.1</lz4.version>
     <zstd.version>1.5.7-28</zstd.version>
+    <!-- The latest version for which the gRPC modules are available too. -->
     <vertx.version>5.2.3</vertx.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- 2.2.0 takes many seconds for a syntax error that is followed by many empty lines. -->
     <tomlj.version>1.1.1</tomlj.version>
   </properties>
@@ -224,7 +225,7 @@
           <!-- `mvn spotless:apply` looks the prefix up in every project of the build. -->
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
       </plugins>
     </pluginManagement>

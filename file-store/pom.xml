@@ -15,10 +15,10 @@
   <properties>
     <module.name>io.cusinart.files</module.name>
     <test.forks>2</test.forks>
-    <aws-sdk.version>2.59.0</aws-sdk.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
-    <hardwood.version>1.0.1.Final</hardwood.version>
-    <snappy.version>1.1.10.8</snappy.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
+    <hardwood.version>1.1.0.Final</hardwood.version>
+    <snappy.version>1.1.10.13</snappy.version>
   </properties>
 
   <dependencies>

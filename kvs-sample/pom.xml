@@ -15,9 +15,9 @@
   <properties>
     <module.name>io.cusinart.kvs</module.name>
     <test.forks>2</test.forks>
-    <guava-testlib.version>33.5.0-jre</guava-testlib.version>
-    <jedis.version>6.0.0</jedis.version>
-    <lettuce.version>6.5.5.RELEASE</lettuce.version>
+    <guava-testlib.version>33.8.0-jre</guava-testlib.version>
+    <jedis.version>8.0.2</jedis.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
   </properties>
 
   <dependencies>

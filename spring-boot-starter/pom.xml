@@ -17,12 +17,12 @@
     <!-- Otherwise a repeated build would shade the shaded jar. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <spring-boot.version>${spring-boot-4.version}</spring-boot.version>
-    <spring.version>7.1.0</spring.version>
-    <spring-data.version>4.2.0</spring-data.version>
-    <hibernate.version>7.4.15.Final</hibernate.version>
-    <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
+    <spring.version>7.1.1</spring.version>
+    <spring-data.version>4.2.1</spring-data.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
+    <micrometer-tracing.version>1.8.1</micrometer-tracing.version>
   </properties>
 
   <dependencies>
@@ -144,7 +144,7 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
-      <version>2.5.252</version>
+      <version>2.6.260</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -33,6 +33,9 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
+      - uses: actions/setup-node@v4
+        with:
+          node-version: '26'
       - name: Prepare the runner
         run: |
           # Tests start their own servers, so apt must not start Redis or Prometheus.
@@ -49,7 +52,7 @@ jobs:
           SCRIPT: ${{ github.event_name == 'schedule' && '.ci/long' || '.ci/run' }}
           PART: ${{ matrix.part }}
         run: |
-          sudo env JAVA_HOME="$JAVA_HOME" CONDA="$CONDA" \
+          sudo env PATH="$PATH" JAVA_HOME="$JAVA_HOME" CONDA="$CONDA" \
             MAVEN_OPTS="-Dmaven.repo.local=$HOME/.m2/repository" "$SCRIPT" $PART
 
   # The commands of the README, on the systems that the scripts do not cover.

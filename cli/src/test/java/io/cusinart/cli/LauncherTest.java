@@ -51,7 +51,7 @@ final class LauncherTest {
   private static final String MAVEN =
       """
       #!/usr/bin/env bash
-      [[ $1 != --version ]] || exit 0
+      [[ $* != *--version ]] || { echo "Apache Maven 3.10.3"; exit 0; }
       [[ -z ${FAILS:-} ]] || { echo "[ERROR] it does not compile"; exit 1; }
       echo "[INFO] Building Cusinart Process Tools 1.0-SNAPSHOT          [4/18]"
       echo "[INFO] Downloading from central: a.pom"
@@ -310,6 +310,15 @@ final class LauncherTest {
   void launcherBuildsWithTheWrapperIfMavenIsAShimWithoutAVersion() throws IOException {
     Files.move(tools.resolve("mvn"), checkout.resolve("mvnw"));
     writeProgram(tools.resolve("mvn"), "#!/bin/sh\nexit 126\n");
+    changeSources();
+
+    assertThat(run(Map.of(), "status").lines()).contains("new", "status");
+  }
+
+  @Test
+  void launcherBuildsWithTheWrapperIfMavenIsTooOld() throws IOException {
+    Files.move(tools.resolve("mvn"), checkout.resolve("mvnw"));
+    writeProgram(tools.resolve("mvn"), "#!/bin/sh\necho 'Apache Maven 3.9.11'\n");
     changeSources();
 
     assertThat(run(Map.of(), "status").lines()).contains("new", "status");

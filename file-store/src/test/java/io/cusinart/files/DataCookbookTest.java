@@ -1,5 +1,6 @@
 package io.cusinart.files;
 
+import org.apache.commons.io.function.Uncheck;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.util.stream.Collectors.toMap;
@@ -127,9 +128,9 @@ final class DataCookbookTest {
             .projection(ColumnProjection.columns("city", "cents"))
             .filter(RowGroupPredicate.byteRange(split.offset(), split.offset() + split.length()))
             .build();
-    return Stream.iterate(rows, RowReader::hasNext, same -> same)
+    return Stream.iterate(rows, row -> Uncheck.get(row::hasNext), same -> same)
         .map(row -> {
-          row.next();
+          Uncheck.run(row::next);
           return new Sale(row.getString("city"), row.getLong("cents"));
         })
         .onClose(() -> {

@@ -65,7 +65,6 @@ final class RedisClientsTest {
     var words = new ArrayList<>(List.of("timeout", "120"));
     words.addAll(List.of(command));
     var builder = new ProcessBuilder(words).redirectErrorStream(true);
-    builder.environment().put("NODE_PATH", "/usr/share/nodejs");
     Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
@@ -132,8 +131,9 @@ final class RedisClientsTest {
 
   @Test
   void nodeRedisRunsTransactionsAndScans() throws Exception {
-    requirePackage("nodejs", "/usr/bin/node");
-    requirePackage("node-redis", "/usr/share/nodejs/redis");
+    Assumptions.assumeTrue(
+        Files.exists(Path.of(System.getenv().getOrDefault("NODE_PATH", "node_modules"), "redis")),
+        "needs the packages of src/test/node in NODE_PATH, as .ci/run installs them");
     String program =
         """
         const client = require('redis').createClient({url: process.argv[1]});
@@ -146,7 +146,7 @@ final class RedisClientsTest {
           await client.quit();
         });
         """;
-    assertThat(run("/usr/bin/node", "-e", program, "redis://127.0.0.1:" + port))
+    assertThat(run("node", "-e", program, "redis://127.0.0.1:" + port))
         .contains("[[\"OK\",1],[\"v7\",null],500]");
   }
 
