@@ -15,6 +15,8 @@
   <properties>
     <module.name>io.cusinart.log</module.name>
     <test.forks>2</test.forks>
+    <!-- The code that 4.37 generates fails the checks serial and fallthrough of javac. -->
+    <protoc.version>4.36.2</protoc.version>
   </properties>
 
   <dependencies>
@@ -109,7 +111,7 @@
           </execution>
         </executions>
         <configuration>
-          <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
+          <protocArtifact>com.google.protobuf:protoc:${protoc.version}:exe:${os.detected.classifier}</protocArtifact>
           <checkStaleness>true</checkStaleness>
         </configuration>
       </plugin>

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializer;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -62,7 +63,7 @@ final class JsonFields {
               property.isUnwrapping() ? path : path + "." + property.getName(),
               isFormatted ? mapper.constructType(String.class) : property.getType()));
     }
-    return fields;
+    return Collections.unmodifiableSet(fields);
   }
 
   private static String nameOf(JavaType type) {

@@ -45,6 +45,7 @@ final class AppendWindow {
   private final AtomicReference<String> failingLog = new AtomicReference<>("");
 
   /** The appends that producers still hold, with the names of their logs. */
+  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
   private final Map<CompletableFuture<Result>, String> queued = new ConcurrentHashMap<>();
 
   private volatile boolean closed;

@@ -1,6 +1,5 @@
 package io.cusinart.files;
 
-import org.apache.commons.io.function.Uncheck;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.util.stream.Collectors.toMap;
@@ -31,6 +30,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 import org.duckdb.DuckDBDriver;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

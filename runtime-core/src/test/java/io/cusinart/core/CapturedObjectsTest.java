@@ -123,11 +123,11 @@ final class CapturedObjectsTest {
     DistributedComputation<Integer, Integer> job =
         (n, task) -> {
           int before = progress[0]++;
-          while (n == 0) {
-            if (task.cancelled()) {
-              return -1;
+          if (n == 0) {
+            while (!task.cancelled()) {
+              Thread.onSpinWait();
             }
-            Thread.onSpinWait();
+            return -1;
           }
           progress[0]--;
           return before;

@@ -93,7 +93,7 @@ public final class Room {
       openKick(by, victim);
     }
     effects.addAll(removeUser(victim, Optional.of(by)));
-    return effects;
+    return List.copyOf(effects);
   }
 
   /**

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,7 +56,7 @@ public final class StackCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<String> asked = Stream.ofNullable(task).map(id -> TaskId.parse(id).toString()).toList();
+    List<String> asked = task == null ? List.of() : List.of(TaskId.parse(task).toString());
     var workers = new WorkerQueries(endpoint, spec.commandLine().getErr());
     List<Answer<Attempt>> all = query(workers, List.of());
     List<Answer<Attempt>> roots =

@@ -50,7 +50,7 @@ record HostRequirements(
     }
     Stream.of(checkPrograms(host), checkDisks(host), checkClock(host), checkPorts(host))
         .forEach(problem -> problem.ifPresent(problems::add));
-    return problems;
+    return List.copyOf(problems);
   }
 
   /** With systemd, no step uses {@code setsid}. */

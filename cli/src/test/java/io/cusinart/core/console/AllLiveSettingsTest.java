@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -160,7 +161,8 @@ final class AllLiveSettingsTest {
     assertThat(later.values()).as("after its restart, seed %d", seed).isEqualTo(changed);
 
     // The reset of Min may have to wait for that of Max, or the other way round.
-    for (String name : Stream.concat(names.stream(), names.stream()).toList()) {
+    for (String name :
+        Collections.nCopies(2, names).stream().flatMap(Collection::stream).toList()) {
       var _ = later.run("reset " + name);
     }
     assertThat(later.values()).as("after all resets, seed %d", seed).isEqualTo(configured);

@@ -21,6 +21,8 @@ final class ClusterPropagatorTest {
 
   private final Replica replica = new Replica(false, Optional.empty(), "a", InstantSource.system());
   private Quorum quorum = new Quorum(3, 3);
+
+  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
   private final ClusterPropagator propagator =
       new ClusterPropagator(
           replica,

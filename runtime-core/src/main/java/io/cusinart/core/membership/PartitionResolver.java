@@ -9,6 +9,7 @@ import io.cusinart.core.membership.ReachabilityGraph.Vote;
 import io.cusinart.core.serialization.LocalMessage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -111,7 +112,7 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
         }
       }
     }
-    return unreachable;
+    return Collections.unmodifiableSet(unreachable);
   }
 
   /** Creates the resolver for a node whose failure detector monitors all members. */

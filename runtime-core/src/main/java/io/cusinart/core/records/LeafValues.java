@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -113,7 +112,7 @@ final class LeafValues {
     Map<?, ?> parsed =
         CborMapper.INSTANCE.convertValue(
             map, TYPES.constructMapType(LinkedHashMap.class, keyType, TypeFactory.unknownType()));
-    return new ArrayList<>(parsed.keySet());
+    return parsed.keySet().stream().toList();
   }
 
   /** Returns the text by which a map holds a key. */

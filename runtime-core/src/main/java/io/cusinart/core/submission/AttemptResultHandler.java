@@ -210,7 +210,7 @@ final class AttemptResultHandler {
         // An earlier reply was lost in transit, together with the results in it.
         onLostResults.accept(new Reply.Missing(key));
       }
-      return separated;
+      return List.copyOf(separated);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.core.serialization.Payload;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -55,7 +56,7 @@ final class IncompatibleClasses {
         nodes.add(incarnation);
       }
     });
-    return nodes;
+    return Collections.unmodifiableSet(nodes);
   }
 
   private static boolean anyOf(Payload payload, Set<Long> identities) {

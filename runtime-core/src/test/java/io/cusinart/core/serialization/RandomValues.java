@@ -106,7 +106,7 @@ final class RandomValues {
 
   private static Object enums(Random random, int depth) {
     return random.nextBoolean()
-        ? EnumSet.of(color(random), color(random))
+        ? EnumSet.copyOf(List.of(color(random), color(random)))
         : new EnumMap<>(Map.of(color(random), value(random, depth - 1)));
   }
 

@@ -47,6 +47,7 @@ final class EntityClient {
   private final Mailboxes waiting;
 
   /** The open requests, with true for those that are commands. */
+  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
   private final Map<CompletableFuture<?>, Boolean> open = new ConcurrentHashMap<>();
 
   /** The commands that were open when closing began. */

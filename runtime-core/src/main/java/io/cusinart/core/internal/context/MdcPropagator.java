@@ -2,6 +2,7 @@ package io.cusinart.core.internal.context;
 
 import io.cusinart.api.ContextPropagator;
 import io.cusinart.api.TaskContext;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.MDC;
@@ -34,7 +35,7 @@ public sealed class MdcPropagator implements ContextPropagator {
     }
     var headers = new HashMap<String, String>();
     entries.forEach((key, value) -> headers.put(PREFIX + key, value));
-    return headers;
+    return Collections.unmodifiableMap(headers);
   }
 
   /** Fills the MDC. Closing the result also removes the entries that the task has added. */

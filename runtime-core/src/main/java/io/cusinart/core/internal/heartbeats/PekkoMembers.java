@@ -4,6 +4,7 @@ import io.cusinart.core.internal.monitoring.MonitoringRing;
 import io.cusinart.core.internal.monitoring.RingMember;
 import io.cusinart.core.internal.monitoring.SwimDetector;
 import io.cusinart.core.membership.MemberRoles;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +96,7 @@ final class PekkoMembers {
         reported.merge(each.subject().longUid(), 1, Integer::sum);
       }
     }
-    return reported;
+    return Collections.unmodifiableMap(reported);
   }
 
   /** Returns a member of the last view. */

@@ -46,6 +46,7 @@ final class FileMappings {
     return false;
   }
 
+  @SuppressWarnings("MustBeClosedChecker") // The arena is closed when its mapping is dropped.
   private Mapping open(String file) throws IOException {
     Mapping mapping = mappings.get(file);
     if (mapping == null) {
