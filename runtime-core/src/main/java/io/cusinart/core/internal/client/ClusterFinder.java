@@ -83,6 +83,9 @@ public record ClusterFinder(
     if (directory != null) {
       return findUp(directory);
     }
+    if (!profileNamed && runsHere()) {
+      return new Up(local, false);
+    }
     if (preset != null && uses(preset)) {
       return new Address(preset.address());
     }
@@ -102,7 +105,7 @@ public record ClusterFinder(
   }
 
   private boolean uses(Preset preset) {
-    if (profileNamed || runsHere() || preset.isForeign().test(preset.address())) {
+    if (profileNamed || preset.isForeign().test(preset.address())) {
       return false;
     }
     boolean hasAlternative =
