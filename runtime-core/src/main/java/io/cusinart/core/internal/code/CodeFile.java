@@ -28,7 +28,7 @@ public record CodeFile(String name, String hash, long size) {
   public static final int CHUNK_BYTES = 1 << 20;
 
   private static final int CHECKSUM_BUFFER_BYTES = 1 << 16;
-  private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
+  static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
 
   /** Checks the hash, which becomes a file name, and the size. */
   public CodeFile {

@@ -135,7 +135,7 @@ final class CodeStore {
       try (Stream<Path> files = Files.list(PrivateFiles.createDirectories(directory()))) {
         // The remains of a transfer during which the node was killed.
         files
-            .filter(file -> !file.toString().endsWith(JAR))
+            .filter(file -> file.toString().endsWith(HashedFiles.PART))
             .forEach(file -> file.toFile().delete());
       }
       stored = new HashedFiles(directory(), JAR, System::currentTimeMillis);

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * files are deleted first, and pinned ones never. Thread-safe, by its own monitor; methods block.
  */
 public class HashedFiles {
-  private static final String PART = ".part";
+  static final String PART = ".part";
 
   /** The final size of a file, and the time of its last use. */
   private record Entry(long size, long usedMillis) {}
@@ -51,7 +51,7 @@ public class HashedFiles {
   private long totalBytes;
 
   /**
-   * Lists a directory, which need not exist.
+   * Lists a directory, which need not exist. Files that are not named by a hash are left alone.
    *
    * @param suffix the end of the names of complete files
    */
@@ -60,6 +60,7 @@ public class HashedFiles {
     this.suffix = suffix;
     this.clock = clock;
     Stream.of(Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0]))
+        .filter(file -> CodeFile.HASH.matcher(file.getName()).lookingAt())
         .sorted(Comparator.comparingLong(File::lastModified))
         .forEach(file ->
             record(

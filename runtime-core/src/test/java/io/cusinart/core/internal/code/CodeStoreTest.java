@@ -62,6 +62,18 @@ final class CodeStoreTest {
   }
 
   @Test
+  void filesOfTheUserInTheDirectoryAreNeitherDeletedNorCounted(@TempDir Path directory)
+      throws IOException {
+    Path notes = Files.writeString(directory.resolve("notes.txt"), "mine");
+    Path library = Files.write(directory.resolve("library.jar"), new byte[950]);
+
+    var _ = open(directory, 1_000).acquire(List.of(file("a", 100)), this::read);
+
+    assertThat(notes).hasContent("mine");
+    assertThat(library).hasSize(950);
+  }
+
+  @Test
   void aTransferThatEndsOrDiffersAtAnyByteLeavesNoFile(@TempDir Path directory) {
     var store = open(directory, 1_000);
     for (int position = 0; position < 35; position++) {
