@@ -92,13 +92,19 @@ public record UpClusters(Path registry) implements ClusterFinder.Ups {
   public boolean isForeign(Path directory) {
     try {
       return read(directory)
-          .filter(cluster -> isAlive(cluster.pid()))
+          .filter(cluster -> isAlive(cluster.pid()) && !isRegistered(cluster.pid(), directory))
           .map(Cluster::nodes)
           .filter(nodes -> AllowedAccounts.isAnyForeign(addressesOf(nodes)))
           .isPresent();
     } catch (RuntimeFailure.Invalid _) {
       return false;
     }
+  }
+
+  /** Tests if the user has started this {@code up}, which saves reading the tables of sockets. */
+  private boolean isRegistered(long pid, Path directory) {
+    return directoryIn(registry.resolve(Long.toString(pid)))
+        .equals(Optional.of(directory.toAbsolutePath().normalize()));
   }
 
   @Override
