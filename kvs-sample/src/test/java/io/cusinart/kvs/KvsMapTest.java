@@ -77,6 +77,7 @@ final class KvsMapTest {
         // Entry.setValue is optional. The entries are plain values, which can be passed to tasks.
         .suppressing(
             MapEntrySetTester.getSetValueMethod(),
+            MapEntrySetTester.getIteratorSetValueAndRemove(),
             MapEntrySetTester.getSetValueWithNullValuesAbsentMethod())
         .createTestSuite()
         .run(result);
