@@ -142,9 +142,7 @@ create_repository() { # FOLDER
 # Compiles in Maven's own JVM, so that the compiler warms up once and not twice per module.
 # Needs -Pquick, because that JVM lacks the exports for Error Prone.
 build() { # ARGUMENT...
-  # The muted logger warns once per module that the toolchains plugin is not marked as thread-safe.
-  local options=(-Xms512m -XX:ReservedCodeCacheSize=240m
-    -Dorg.slf4j.simpleLogger.log.org.apache.maven.lifecycle.internal.builder.BuilderCommon=error)
+  local options=(-Xms512m -XX:ReservedCodeCacheSize=240m)
   JAVA_HOME=$jdk MAVEN_OPTS="${options[*]} ${MAVEN_OPTS:-}" maven -T2 -DskipTests \
     -Dmaven.compiler.fork=false package "$@"
 }
