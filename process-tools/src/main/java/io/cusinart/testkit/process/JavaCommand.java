@@ -37,7 +37,7 @@ public record JavaCommand(
 
   /**
    * Environment variable with the path of an AOT cache of the JDK, for {@link #withAotCache}. The
-   * JVM ignores a cache that is missing or was made for another class path.
+   * launcher sets it to the cache of the jars with which it starts this JVM.
    */
   public static final String AOT_CACHE = "CUSINART_AOT_CACHE";
 
@@ -117,14 +117,22 @@ public record JavaCommand(
 
   /**
    * Returns this command with an AOT cache of a node's classes: the one of {@link #AOT_CACHE} if
-   * that is set, or else one that the tests of a build share. Processes that run no node start more
-   * slowly with it.
+   * that is set and no jar has changed, or else one that the tests of a build share. Processes that
+   * run no node start more slowly with it.
    */
   public JavaCommand withAotCache() {
     @Nullable String cache = System.getenv(AOT_CACHE);
-    if (cache != null) {
-      return withAotCache(Path.of(cache));
+    if (cache == null || cache.isEmpty()) {
+      return withAotCacheOfTests();
     }
+    // The child starts after a change, so it could not notice the change for its own children.
+    return LauncherCache.isCurrent()
+        ? withAotCache(Path.of(cache))
+        : withEnvironment(AOT_CACHE, "");
+  }
+
+  /** Returns this command with the AOT cache that the tests of a build share, if they have one. */
+  public JavaCommand withAotCacheOfTests() {
     String folder = System.getProperty(AotCaches.FOLDER, "");
     return folder.isEmpty() ? this : AotCaches.speedUp(this, Path.of(folder));
   }

@@ -126,7 +126,7 @@ final class WorkerProcesses implements AutoCloseable {
         group.start(
             JavaCommand.of(ClusterWorkerMain.class)
                 .quickJvm()
-                .withAotCache()
+                .withAotCacheOfTests()
                 .plusJvmArgs("-Xmx256m", "-XX:ErrorFile=" + crashReports + "/hs_err_pid%p.log")
                 .plusJvmArgs(
                     "-Dcusinart.transport.advertised-port=" + own.nodeRelay(),
