@@ -172,14 +172,18 @@ allow_final_field_mutation() {
 # Prints the name of the folder of the AOT caches. Another build or JDK has another name; neither
 # locale, time zone nor options change it.
 aot_key() {
-  local each contents=("$jdk/release")
-  # The files of all archives have the same time, and a jar may keep its size. The JVM would then
-  # run the cached classes of an earlier build. The command's jar contains the commit.
+  local each suffix='' own=()
+  # JDK 25.0.3 compares a cache with none of the jars (JDK-8377932). The files of all archives have
+  # the same time, and a jar may keep its name and size, so Cusinart's own jars are read.
   for each in "${jars[@]}"; do
-    [[ ${each##*/} != cli-*.jar ]] || contents+=("$each")
+    [[ ${each##*/} != cli-*.jar ]] || suffix=${each##*/cli}
+  done
+  for each in "${jars[@]}"; do
+    [[ -z $suffix || $each != *"$suffix" ]] || own+=("$each")
   done
   {
-    cat "${contents[@]}"
+    cat "$jdk/release"
+    [[ -z $suffix ]] || cksum "${own[@]}"
     stat -L -c '%n %s %Y' "${jars[@]}" 2>/dev/null || stat -L -f '%N %z %m' "${jars[@]}"
   } | cksum | cut -d ' ' -f 1
 }
@@ -228,6 +232,8 @@ has_compressed_pointers() {
 
 use_aot_cache() { # DIRECTORY-OF-CACHES FILE
   local folder file=$2
+  # An inherited cache may be that of another build.
+  unset CUSINART_AOT_CACHE
   # The JDK takes only one cache of classes: the user's, if there is one.
   case "$user_options ${_JAVA_OPTIONS:-}" in
     *-XX:AOT* | *-Xshare:* | *-XX:SharedArchiveFile*) return 0 ;;

@@ -359,6 +359,25 @@ final class TrainingScriptTest {
   }
 
   @Test
+  void changedModuleInvalidatesTheCachesEvenIfTheCommitIsTheSame() throws Exception {
+    write("an installation/lib/cli-1.jar", "commit=1111.dirty");
+    String unpack = "(cd */lib && echo %s >core-1.jar && touch -t 202601010000 core-1.jar)";
+    shell(unpack.formatted("limit=1"));
+    assertThat(trains()).isTrue();
+
+    shell(unpack.formatted("limit=2"));
+
+    assertThat(trains()).isTrue();
+  }
+
+  @Test
+  void cacheOfAnotherBuildIsNotPassedOn() throws Exception {
+    assertThat(shell("CUSINART_AOT_CACHE=other.aot CUSINART_OPTS=-Xshare:auto cusinart up"))
+        .endsWith("status 0")
+        .doesNotContain("other.aot");
+  }
+
+  @Test
   void noCommandChangesTheLayoutOfObjects() throws Exception {
     assertThat(trains()).isTrue();
 
