@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
       OverloadCommand.class,
       CodeCommand.class,
       CountsCommand.class,
+      FeaturesBenchCommand.class,
       TasksBenchCommand.class,
       PeersCommand.class,
       ClientsBenchCommand.class,

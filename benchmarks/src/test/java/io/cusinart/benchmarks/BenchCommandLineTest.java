@@ -64,6 +64,16 @@ final class BenchCommandLineTest {
   }
 
   @Test
+  void selectionOfFeaturesThatIsEmptyOrMalformedIsRefused() {
+    assertThat(run("features", "--only", "kvz")).isEqualTo(2);
+    assertThat(run("features", "--only", "job (")).isEqualTo(2);
+    assertThat(err.toString())
+        .hasLineCount(2)
+        .contains("matches no feature: [kvz]; their names begin with value, job, actor,")
+        .contains("--only must be a regular expression but is [job (]: Unclosed group");
+  }
+
+  @Test
   void scaleOptionsOutOfRangeAreRefused() {
     assertThat(run("scale", "--sizes", "12,3")).isEqualTo(2);
     assertThat(run("scale", "--only", "ignite")).isEqualTo(2);

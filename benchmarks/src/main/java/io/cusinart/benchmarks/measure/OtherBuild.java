@@ -17,7 +17,7 @@ public record OtherBuild(Path directory) {
     directory = directory.toAbsolutePath().normalize();
     if (!Files.isExecutable(directory.resolve("bin/cusinart"))) {
       throw new IllegalArgumentException(
-          "--against must be an unpacked archive of Cusinart, but %s has no bin/cusinart"
+          "the other build must be an unpacked archive of Cusinart, but %s has no bin/cusinart"
               .formatted(directory));
     }
   }

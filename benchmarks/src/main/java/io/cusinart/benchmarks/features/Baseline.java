@@ -1,0 +1,9 @@
+package io.cusinart.benchmarks.features;
+
+/**
+ * What a feature is compared with: the same work by the simplest or the fastest other means.
+ *
+ * @param name its text in the report
+ * @param workload runs with the size of the feature
+ */
+record Baseline(String name, Workload workload) {}
