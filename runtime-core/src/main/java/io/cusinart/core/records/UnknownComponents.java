@@ -88,6 +88,11 @@ public final class UnknownComponents {
     this.storedTypes = new ComponentTypes(storedTypes);
   }
 
+  /** Tests if the classes know all components that were read. */
+  public boolean isEmpty() {
+    return byPath.isEmpty();
+  }
+
   /** Returns the types of all stored components, known or not. */
   ComponentTypes storedTypes() {
     return storedTypes;

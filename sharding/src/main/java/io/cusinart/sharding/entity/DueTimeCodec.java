@@ -21,14 +21,20 @@ final class DueTimeCodec {
 
   private DueTimeCodec() {}
 
-  /** Returns the encoding of a state with its due time, if it has one. */
-  static byte[] append(String key, Object state, byte[] encoded) {
+  /** Asks a state for its due time. */
+  static Optional<Instant> dueTimeOf(String key, Object state) {
     Optional<Instant> time = state instanceof Due due ? due.dueAt() : Optional.empty();
     if (Objects.isNull(time)) {
       throw new RuntimeFailure.Invalid(
           "the state of [%s] was not saved: dueAt() returned null; return Optional.empty() instead"
               .formatted(key));
     }
+    return time;
+  }
+
+  /** Returns the encoding of a state with its due time, if it has one. */
+  static byte[] append(String key, Object state, byte[] encoded) {
+    Optional<Instant> time = dueTimeOf(key, state);
     if (time.isEmpty()) {
       return encoded;
     }

@@ -1,5 +1,7 @@
 package io.cusinart.sharding.entity;
 
+import java.util.List;
+import java.util.ArrayList;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.serialization.WireMessage;
@@ -22,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * An in-memory entity. An actor.
  *
- * <p>A caller has one command to an entity open at a time, and numbers its commands in ascending
+ * <p>A caller has one command or batch to an entity open at a time, and numbers them in ascending
  * order. So the latest reply to each caller suffices to suppress duplicates.
  */
 @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
@@ -35,16 +37,44 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
   private static final int MAX_RESTORED_PARTS = 100_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(EntityActor.class);
+
+  /** A batch ends when its outcomes have this size, so that they fit a frame with the last one. */
+  private static final int MAX_OUTCOMES_SIZE = 32 * 1_024;
+
   private static final int MAX_CALLERS = 1_024;
   private static final int MAX_TEXT_LENGTH = 16 * 1_024;
 
-  /** A command; all its copies have the same caller and number. */
+  /**
+   * A command; all its copies have the same caller and number.
+   *
+   * @param following the other commands of its batch; null from a caller that sends no batches
+   */
   record Ask(
-      int shard, String id, long caller, long number, byte[] command, ActorRef<Answer> replyTo)
+      int shard, String id, long caller, long number, byte[] command, @Nullable List<byte[]> following, ActorRef<Answer> replyTo)
       implements WireMessage {}
 
+  /**
+   * The {@link Outcome} of a command.
+   *
+   * @param following the outcomes of as many of the following commands as have run; null from a
+   *     worker that runs no batches
+   */
+  record Answer(long number, byte[] reply, @Nullable Thrown thrown, @Nullable List<Outcome> following) implements WireMessage {
+
+    List<Outcome> outcomes() {
+      var all = new ArrayList<>(List.of(new Outcome(reply, thrown)));
+      all.addAll(Objects.requireNonNullElse(following, List.of()));
+      return all;
+    }
+  }
+
   /** The encoded reply to a command, or the exception that left the entity unchanged. */
-  record Answer(long number, byte[] reply, @Nullable Thrown thrown) implements WireMessage {}
+  record Outcome(byte[] reply, @Nullable Thrown thrown) {
+
+    int size() {
+      return thrown == null ? reply.length : thrown.message().length() + thrown.stack().length();
+    }
+  }
 
   /** An exception as text. */
   record Thrown(String node, String type, String message, String stack) {
@@ -106,13 +136,28 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
   }
 
   private Answer execute(Ask ask) {
+    long endNanos = definition.clock().nanoTime() + BatchExecution.TIME_SLICE.toNanos();
+    Outcome first = execute(ask.id(), ask.command());
+    var following = new ArrayList<Outcome>();
+    int size = first.size();
+    for (byte[] each : Objects.requireNonNullElse(ask.following(), List.<byte[]>of())) {
+      if (size >= MAX_OUTCOMES_SIZE || definition.clock().nanoTime() - endNanos >= 0) {
+        break;
+      }
+      following.add(execute(ask.id(), each));
+      size += following.getLast().size();
+    }
+    return new Answer(ask.number(), first.reply(), first.thrown(), following);
+  }
+
+  private Outcome execute(String id, byte[] encoded) {
     ObjectSnapshot<S> before = null;
     try {
-      C command = definition.decodeCommand(ask.command());
+      C command = definition.decodeCommand(encoded);
       if (!(command instanceof Query)) {
         before = ObjectSnapshot.of(state, MAX_RESTORED_PARTS, definition.immutables());
       }
-      Next<S, R> next = definition.run(ask.id(), state, command);
+      Next<S, R> next = definition.run(id, state, command);
       byte[] reply =
           InMemoryCommand.requireFits("reply", definition.objects().encode(next.reply()));
       InitialState<S> initial = definition.initial();
@@ -120,12 +165,12 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
           next.deletes()
               ? initial.create()
               : initial.copyIfDeclared(Objects.requireNonNullElse(next.state(), state));
-      return new Answer(ask.number(), reply, null);
+      return new Outcome(reply, null);
     } catch (RuntimeException | Error thrown) { // Pekko would end the node for some errors.
       if (before != null && !before.restore()) {
-        warnOfChanges(ask.id());
+        warnOfChanges(id);
       }
-      return new Answer(ask.number(), new byte[0], describe(thrown));
+      return new Outcome(new byte[0], describe(thrown));
     }
   }
 

@@ -27,9 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The caller's side of a type of entities. It sends the commands to one entity one after the other,
- * which keeps their order over retries, and completes their stages on virtual threads, where
- * callers may block. Thread-safe.
+ * The caller's side of a type of entities. It sends the commands to one entity in order, and
+ * completes their stages on virtual threads, where callers may block. Thread-safe.
  */
 final class EntityClient {
 
@@ -44,7 +43,7 @@ final class EntityClient {
   /** Starts the service if necessary. Requests wait for that before their timeouts begin. */
   private final Supplier<CompletionStage<Void>> start;
 
-  private final Mailboxes waiting;
+  private final RequestQueues waiting;
 
   /** The open requests, with true for those that are commands. */
   @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
@@ -61,13 +60,13 @@ final class EntityClient {
     this.scheduler = scheduler;
     this.timeout = timeout;
     this.start = start;
-    this.waiting = new Mailboxes(scheduler::execute, MAX_OPEN, MAX_OPEN);
+    this.waiting = new RequestQueues(scheduler::execute, MAX_OPEN);
   }
 
-  /** Sends a command after the earlier ones to its entity. The function receives the deadline. */
-  <R> CompletableFuture<R> ask(String id, LongFunction<CompletionStage<R>> send) {
+  /** Sends a command after the earlier ones to its entity. */
+  <R> CompletableFuture<R> ask(String id, EntityRequest<R> request) {
     Objects.requireNonNull(id, "id");
-    return failOnClose(true, () -> enqueue(id, send));
+    return failOnClose(true, () -> enqueue(id, request));
   }
 
   /** Starts a request that fails when this client is closed. */
@@ -92,35 +91,17 @@ final class EntityClient {
     return result.copy();
   }
 
-  private <R> CompletionStage<R> enqueue(String id, LongFunction<CompletionStage<R>> send) {
-    CompletionStage<Long> deadline =
-        start.get().thenApply(_ -> scheduler.nanoTime() + timeout.toNanos());
-    // True if the command's turn comes first. It may never come if the entity loops on this node.
-    var inTime = new CompletableFuture<Boolean>();
-    Function<Long, CompletionStage<R>> sendBefore =
-        nanos -> {
-          if (!inTime.complete(true) || closed || scheduler.nanoTime() - nanos >= 0) {
-            throw tooLate(id);
-          }
-          return send.apply(nanos);
-        };
+  private <R> CompletionStage<R> enqueue(String id, EntityRequest<R> request) {
+    CompletionStage<Void> started = start.get();
+    var queued = new QueuedRequest<>(EntityDefinition.keyOf(type, id), request, scheduler, timeout);
     CompletionStage<R> reply =
         waiting
-            .offer(id, () -> deadline.thenCompose(sendBefore))
+            .offer(id, queued)
             .orElseThrow(() ->
                 unavailable(
                     "%d commands to entities of [%s] are open; wait for replies"
                         .formatted(MAX_OPEN, type)));
-    return deadline
-        .thenCompose(_ -> {
-          Registration timer = scheduler.after(timeout, () -> inTime.complete(false));
-          return inTime.whenComplete((_, _) -> timer.close());
-        })
-        .thenCompose(sent -> sent ? reply : CompletableFuture.failedStage(tooLate(id)));
-  }
-
-  private RuntimeFailure tooLate(String id) {
-    return unavailable("earlier commands to [%s/%s] took too long".formatted(type, id));
+    return started.thenRun(queued::startTimeout).thenCompose(_ -> reply);
   }
 
   @SuppressWarnings("CollectionUndefinedEquality") // A future equals itself alone.
@@ -186,6 +167,7 @@ final class EntityClient {
   /** Fails the open commands, whose timers end with the node, and refuses further ones. */
   void close() {
     closed = true;
+    waiting.close();
     logUnfinishedCommands();
     var failure =
         new RuntimeFailure.Indeterminate("the entities of this node were closed before the reply");

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param initial state of an entity that has never saved one
  * @param objects codec of commands and replies
- * @param immutables the parts of in-memory states that need not be recorded, which entities may
+ * @param immutables the parts of states that need not be recorded or copied, which entities may
  *     share
  */
 record EntityDefinition<S extends Entity<S, C, R>, C, R>(
@@ -94,12 +94,36 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
       return ThreadLocalRandom.current().nextInt();
     }
     int ofClass = code().checksum() ^ Migrations.fingerprintOf(states.migration());
+    return ofClass ^ encodeInitial().map(Arrays::hashCode).orElse(0);
+  }
+
+  /** The initial state is never stored, so it need not be encodable. */
+  private Optional<byte[]> encodeInitial() {
     try {
-      return ofClass
-          ^ Arrays.hashCode(states.encode(type, initial.declared(), new UnknownComponents(false)));
+      return Optional.of(states.encode(type, initial.declared(), new UnknownComponents(false)));
     } catch (IllegalArgumentException | RuntimeFailure.Invalid _) {
-      return ofClass; // The initial state is never stored, so it need not be encodable.
+      return Optional.empty();
     }
+  }
+
+  /**
+   * Tests if another declaration of this type on this node runs commands in the same way. Each task
+   * of a job may have its own.
+   */
+  @SuppressWarnings("ReferenceEquality") // It saves the comparison.
+  boolean isEquivalentTo(EntityDefinition<?, ?, ?> other) {
+    Object theirs = other.initial.declared();
+    return this == other
+        || (initial.declared().getClass() == theirs.getClass()
+            && objects.equals(other.objects)
+            && states.migration().equals(other.states.migration())
+            && (initial.declared().equals(theirs) || hasSameEncodedInitial(other)));
+  }
+
+  private boolean hasSameEncodedInitial(EntityDefinition<?, ?, ?> other) {
+    return encodeInitial()
+        .filter(own -> Arrays.equals(own, other.encodeInitial().orElse(null)))
+        .isPresent();
   }
 
   CodeFingerprint code() {
@@ -143,12 +167,15 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
    * @param fingerprint the {@link #fingerprint} of this definition
    */
   Optional<Commit> execute(Request request, int fingerprint, State stored) {
-    C command = decodeCommand(request.command());
-    if ((fingerprint ^ fingerprintOf(command)) != request.fingerprint()) {
-      return Optional.empty();
-    }
-    Outcome<R> outcome = execute(request.key(), command, stored);
-    return Optional.of(outcome.toCommit(objects.encode(outcome.reply())));
+    return decodeIfSameCode(request.command(), request.fingerprint(), fingerprint)
+        .map(command -> execute(request.key(), command, stored))
+        .map(outcome -> outcome.toCommit(objects.encode(outcome.reply())));
+  }
+
+  /** Decodes a command; empty unless its request's fingerprint matches this definition's. */
+  Optional<C> decodeIfSameCode(byte[] command, int ofRequest, int ofDefinition) {
+    return Optional.of(decodeCommand(command))
+        .filter(decoded -> (ofDefinition ^ fingerprintOf(decoded)) == ofRequest);
   }
 
   /** Returns the state of a new stored entity, in which everything that is stored is its own. */
@@ -158,16 +185,35 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
   }
 
   Outcome<R> execute(String key, C command, State stored) {
-    Loaded<S> loaded =
-        stored.version() == 0
-            ? new Loaded<>(createStored(), new UnknownComponents(false))
-            : states.decode(key, stored.data());
+    Loaded<S> loaded = load(key, stored.data());
     Next<S, R> next = run(idOf(key), loaded.state(), command);
-    S state = next.state();
-    byte[] encoded =
-        state == null
-            ? new byte[0]
-            : DueTimeCodec.append(key, state, states.encode(key, state, loaded.unknown()));
+    byte[] encoded = encode(key, next, loaded.unknown());
     return new Outcome<>(key, stored.version(), encoded, next.deletes(), next.reply());
+  }
+
+  /** Decodes a stored state, which is empty if the entity does not exist. */
+  Loaded<S> load(String key, byte[] stored) {
+    return stored.length == 0
+        ? new Loaded<>(createStored(), new UnknownComponents(false))
+        : states.decode(key, stored);
+  }
+
+  /** Encodes the state that a command saves; empty if it saves none. */
+  byte[] encode(String key, Next<S, R> next, UnknownComponents unknown) {
+    S state = next.state();
+    return state == null
+        ? new byte[0]
+        : DueTimeCodec.append(key, state, states.encode(key, state, unknown));
+  }
+
+  /** Encodes the reply to a command with an idempotency key. */
+  byte[] encodeReceipt(String key, R reply) {
+    byte[] encoded = objects.encode(reply);
+    if (encoded.length > EntityStateCodec.MAX_STATE_BYTES) {
+      throw new RuntimeFailure.Invalid(
+          "the reply of [%s] has %s bytes, the limit with an idempotency key is %s; fetch the data with a Query"
+              .formatted(key, encoded.length, EntityStateCodec.MAX_STATE_BYTES));
+    }
+    return encoded;
   }
 }

@@ -1,5 +1,17 @@
 package io.cusinart.sharding.entity;
 
+import io.cusinart.sharding.entity.StoreOperation.BatchRequest;
+import io.cusinart.sharding.entity.StoreOperation.BatchedCommand;
+import io.cusinart.sharding.entity.StoreOperation.Replies;
+import io.cusinart.sharding.entity.BatchExecution.Encoded;
+import io.cusinart.sharding.entity.BatchExecution.Failed;
+import io.cusinart.sharding.entity.BatchExecution.Input;
+import io.cusinart.sharding.entity.BatchExecution.Result;
+import io.cusinart.sharding.entity.BatchExecution.Site;
+import java.util.ArrayList;
+import java.time.Duration;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreOperation.Commit;
 import io.cusinart.sharding.entity.StoreReply.State;
@@ -46,5 +58,51 @@ final class EntityHost {
       LOG.debug("A command to [{}] is left to its caller", request.key(), thrown);
       return Optional.empty();
     }
+  }
+
+  /**
+   * Executes the first commands of a batch, up to one that is left to its caller. Returns their
+   * commit, whose reply has their {@link Replies}; empty if there are none.
+   *
+   * @param receipts returns the stored reply for an idempotency key, or an empty array
+   */
+  Optional<StoreOperation> execute(
+      BatchRequest batch, State state, Function<String, byte[]> receipts, Duration keyRetention) {
+    Hosted hosted = definitions.get(EntityDefinition.typeOf(batch.key()));
+    if (hosted == null || batch.commands().isEmpty()) {
+      return Optional.empty();
+    }
+    BatchExecution<?, ?, ?> execution =
+        prepare(hosted.definition(), hosted.fingerprint(), batch, state, receipts);
+    var replies = new ArrayList<byte[]>();
+    for (Result<?> each : execution.execute()) {
+      if (each instanceof Encoded<?>(byte[] reply)) {
+        replies.add(reply);
+      } else if (each instanceof Failed<?>(Throwable cause)) {
+        LOG.debug("A command to [{}] is left to its caller", batch.key(), cause);
+      }
+    }
+    return replies.isEmpty()
+        ? Optional.empty()
+        : Optional.of(execution.toCommit(new Replies(replies).encode(), keyRetention));
+  }
+
+  private static <S extends Entity<S, C, R>, C, R> BatchExecution<S, C, R> prepare(
+      EntityDefinition<S, C, R> definition,
+      int fingerprint,
+      BatchRequest batch,
+      State state,
+      Function<String, byte[]> receipts) {
+    var inputs = new ArrayList<Input<C>>();
+    for (BatchedCommand each : batch.commands()) {
+      Supplier<C> command =
+          () ->
+              definition
+                  .decodeIfSameCode(each.command(), each.fingerprint(), fingerprint)
+                  .orElseThrow(() -> new IllegalStateException("the caller has other code"));
+      inputs.add(
+          new Input<>(command, each.idempotencyKey(), receipts.apply(each.idempotencyKey())));
+    }
+    return new BatchExecution<>(definition, batch.key(), state, inputs, Site.LEADER);
   }
 }

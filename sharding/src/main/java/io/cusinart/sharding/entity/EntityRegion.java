@@ -1,5 +1,6 @@
 package io.cusinart.sharding.entity;
 
+import java.util.List;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.sharding.entity.EntityActor.Answer;
@@ -80,6 +81,7 @@ record EntityRegion(ActorSystem<?> system, ActorRef<Ask> region) implements Enti
                 command.caller(),
                 command.number(),
                 command.command(),
+command.following(),
                 replyTo),
         timeout);
   }
@@ -95,7 +97,7 @@ record EntityRegion(ActorSystem<?> system, ActorRef<Ask> region) implements Enti
 
   /** Has the coordinator allocate a shard. */
   void allocate(int shard) {
-    region.tell(new Ask(shard, "", 0, EntityActor.PROBE, new byte[0], system.ignoreRef()));
+    region.tell(new Ask(shard, "", 0, EntityActor.PROBE, new byte[0], List.of(), system.ignoreRef()));
   }
 
   /** The source of Pekko's ids: an entity's is its shard, a hyphen and its own id. */

@@ -2,6 +2,10 @@ package io.cusinart.sharding.entity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cusinart.sharding.entity.StoreOperation.BatchCommit;
+import io.cusinart.sharding.entity.StoreOperation.BatchRequest;
+import io.cusinart.sharding.entity.StoreOperation.ReadForBatch;
+import io.cusinart.sharding.entity.StoreOperation.KeyedReply;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreCommand.Save;
@@ -54,6 +58,9 @@ final class EntityTable {
 
   private static final int PAGE_BYTES = 256 * 1_024;
 
+  /** Begins the part of a snapshot that follows the states. */
+  private static final int EXTENDED_SNAPSHOT = 1;
+
   private final NavigableMap<String, State> states = new ConcurrentSkipListMap<>();
   private final Map<String, Long> counts = new TreeMap<>();
   private final Receipts receipts = new Receipts();
@@ -68,6 +75,11 @@ final class EntityTable {
 
   State stateOf(String key) {
     return states.getOrDefault(key, State.NONE);
+  }
+
+  /** Returns the reply that is stored for an idempotency key; empty if there is none. */
+  byte[] receiptOf(String key, String idempotencyKey) {
+    return receipts.find(key, idempotencyKey).map(Receipts.Receipt::reply).orElse(new byte[0]);
   }
 
   Receipts receipts() {
@@ -104,6 +116,11 @@ final class EntityTable {
       case Commit commit ->
           growthOf(commit.key(), StoreOperation.NO_KEY, commit.state())
               + growthOf(commit.key(), commit.idempotencyKey(), commit.reply());
+      case BatchCommit batch ->
+          growthOf(batch.commit().simplify())
+              + batch.receipts().stream()
+                  .mapToLong(each -> growthOf(batch.key(), each.idempotencyKey(), each.reply()))
+                  .sum();
       case Restore(List<Item> items) ->
           items.stream()
               .mapToLong(each -> growthOf(each.key(), each.idempotencyKey(), each.data()))
@@ -116,7 +133,7 @@ final class EntityTable {
     byte[] before =
         idempotencyKey.isEmpty()
             ? stateOf(key).data()
-            : receipts.find(key, idempotencyKey).map(Receipts.Receipt::reply).orElse(new byte[0]);
+            : receiptOf(key, idempotencyKey);
     return data.length == 0
         ? 0
         : sizeOf(key, idempotencyKey, data) - sizeOf(key, idempotencyKey, before);
@@ -131,12 +148,13 @@ final class EntityTable {
           compareAndSet(key, version, state) ? new Saved(version + 1) : stateOf(key);
       case Commit commit ->
           replay(commit.key(), commit.idempotencyKey()).orElseGet(() -> commit(commit, timeMillis));
+      case BatchCommit batch -> commit(batch, timeMillis);
       case KeyedRequest request ->
           replay(request.key(), request.idempotencyKey()).orElse(State.NONE);
       case Delete(String key) -> new Replied(delete(key) ? new byte[] {1} : new byte[0]);
       case Restore(List<Item> items) -> restore(items, timeMillis);
       case Refusal refusal -> new Refused(refusal);
-      case Request _, Count _, ListIds _, Export _, ListDue _, LeaseDue _, ReadUnlessHosted _ ->
+      case Request _, Count _, ListIds _, Export _, ListDue _, LeaseDue _, ReadUnlessHosted _, BatchRequest _, ReadForBatch _ ->
           State.NONE;
     };
   }
@@ -160,6 +178,20 @@ final class EntityTable {
           timeMillis + commit.retentionMillis());
     }
     return new Replied(commit.reply());
+  }
+
+  private StoreReply commit(BatchCommit batch, long timeMillis) {
+    boolean repeats =
+        batch.receipts().stream()
+            .anyMatch(each -> receipts.find(batch.key(), each.idempotencyKey()).isPresent());
+    StoreReply reply = repeats ? new Conflict() : commit(batch.commit(), timeMillis);
+    if (reply instanceof Replied) {
+      long expiryMillis = timeMillis + batch.retentionMillis();
+      for (KeyedReply each : batch.receipts()) {
+        receipts.add(batch.key(), each.idempotencyKey(), each.reply(), expiryMillis);
+      }
+    }
+    return reply;
   }
 
   /** A restored state drops the receipts of the commands that it undoes; its own ones follow it. */
@@ -280,7 +312,7 @@ final class EntityTable {
         writeBytes(each.getValue().data(), data);
       }
       if (extended) {
-        data.writeByte(StoreOperation.VERSION);
+        data.writeByte(EXTENDED_SNAPSHOT);
         data.writeLong(floor);
         ofReceipts.writeTo(data);
       }
@@ -297,7 +329,7 @@ final class EntityTable {
       table.put(key, new State(version, readBytes(data)));
     }
     int format = data.read();
-    if (format == StoreOperation.VERSION) {
+    if (format == EXTENDED_SNAPSHOT) {
       table.versionFloor = data.readLong();
       table.receipts.readFrom(data);
     } else if (format >= 0) {

@@ -1,5 +1,7 @@
 package io.cusinart.sharding.entity;
 
+import io.cusinart.sharding.entity.EntityActor.Outcome;
+import java.util.ArrayList;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
@@ -149,15 +151,11 @@ final class InMemoryEntities implements IncarnationListener {
     route = Optional.empty();
   }
 
-  /**
-   * Encodes a command at once, because the caller may reuse its objects. Returns the function that
-   * sends it before a deadline.
-   */
-  <R> LongFunction<CompletionStage<R>> prepare(String id, Object command) {
+  /** Encodes a command at once, because the caller may reuse its objects. */
+  <R> EntityRequest<R> prepare(String id, Object command) {
     try {
       byte[] encoded = InMemoryCommand.requireFits("command", objects.encode(command));
-      boolean readOnly = command instanceof Query;
-      return deadline -> send(new Call(id, encoded, readOnly, deadline));
+      return new Command<>(id, encoded, command instanceof Query);
     } catch (RuntimeFailure.Invalid refused) {
       return _ -> CompletableFuture.failedStage(refused);
     }
@@ -170,21 +168,6 @@ final class InMemoryEntities implements IncarnationListener {
     return !workers.isEmpty() && workers.stream().noneMatch(canRun);
   }
 
-  /** Sends a command, repeatedly if need be, and returns its reply. */
-  private <R> CompletionStage<R> send(Call call) {
-    call.attempt();
-    return call.answer.thenApplyAsync(
-        answer -> EntityClient.<R>decodeReply(objects, replyOf(answer)), scheduler::execute);
-  }
-
-  private static byte[] replyOf(Answer answer) {
-    EntityActor.Thrown thrown = answer.thrown();
-    if (thrown != null) {
-      throw thrown.toFailure();
-    }
-    return answer.reply();
-  }
-
   private int shardOf(String id) {
     byte[] key = id.getBytes(StandardCharsets.UTF_8);
     if (key.length > MAX_ID_BYTES) {
@@ -195,51 +178,132 @@ final class InMemoryEntities implements IncarnationListener {
     return table.shardOf(key);
   }
 
-  /** One command, whose attempts follow each other. The first answer to any of them counts. */
-  private final class Call {
+  /** An encoded command that waits for its turn. */
+  private final class Command<R> implements EntityRequest.Batchable<R> {
 
-    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private final String id;
+    private final byte[] encoded;
+    private final boolean readOnly;
+
+    Command(String id, byte[] encoded, boolean readOnly) {
+      this.id = id;
+      this.encoded = encoded;
+      this.readOnly = readOnly;
+    }
+
+    @Override
+    public CompletionStage<R> send(long deadlineNanos) {
+      var reply = new CompletableFuture<R>();
+      return new Call<>(id, List.of(new Sent<>(this, deadlineNanos, reply)))
+          .start()
+          .thenCompose(_ -> reply);
+    }
+
+    @Override
+    public boolean canBatchWith(EntityRequest<?> later) {
+      return later instanceof Command<?> && table.commonVersion() >= StoreOperation.BATCHES_VERSION;
+    }
+
+    @Override
+    public CompletionStage<?> sendBatch(List<QueuedRequest<R>> batch) {
+      var fitting = new ArrayList<Sent<R>>();
+      int bytes = 0;
+      for (QueuedRequest<R> each : batch) {
+        var command = (Command<R>) each.request();
+        bytes += command.encoded.length;
+        if (bytes > InMemoryCommand.MAX_MESSAGE_BYTES) {
+          break;
+        }
+        fitting.add(new Sent<>(command, each.deadlineNanos(), each.reply()));
+      }
+      return new Call<>(id, fitting).start();
+    }
+  }
+
+  private record Sent<R>(Command<R> command, long deadlineNanos, CompletableFuture<R> reply) {}
+
+  /**
+   * One command or batch, whose attempts follow each other. The first answer to any of them counts.
+   */
+  private final class Call<R> {
+
+    /** Empty if all deadlines have passed. */
+    private final CompletableFuture<List<Outcome>> outcomes = new CompletableFuture<>();
+
     private final String key;
     private final InMemoryCommand request;
-    private final boolean readOnly;
-    private final long deadlineNanos;
+    private final List<Sent<R>> commands;
     private final AtomicInteger refusedCopies = new AtomicInteger();
     private int copies;
 
-    Call(String id, byte[] encoded, boolean readOnly, long deadlineNanos) {
+    Call(String id, List<Sent<R>> commands) {
       int shard = shardOf(id);
       long number = numbers.incrementAndGet();
+      List<byte[]> encoded = commands.stream().map(each -> each.command().encoded).toList();
       this.key = EntityDefinition.keyOf(type, id);
-      this.request = new InMemoryCommand(shard, id, caller, number, encoded);
-      this.readOnly = readOnly;
-      this.deadlineNanos = deadlineNanos;
+      this.request =
+          new InMemoryCommand(
+              shard, id, caller, number, encoded.getFirst(), encoded.subList(1, encoded.size()));
+      this.commands = commands;
     }
 
-    void attempt() {
-      Duration remaining = Duration.ofNanos(deadlineNanos - scheduler.nanoTime());
-      if (!remaining.isPositive()) {
-        answer.completeExceptionally(failure());
+    /** Sends the commands, repeatedly if need be, and gives replies to those that have run. */
+    CompletionStage<Void> start() {
+      attempt();
+      return outcomes.thenAcceptAsync(
+          all -> IntStream.range(0, all.size()).forEach(i -> answer(commands.get(i), all.get(i))),
+          scheduler::execute);
+    }
+
+    private void answer(Sent<R> sent, Outcome outcome) {
+      EntityActor.Thrown thrown = outcome.thrown();
+      try {
+        if (thrown == null) {
+          sent.reply().complete(EntityClient.<R>decodeReply(objects, outcome.reply()));
+        } else {
+          sent.reply().completeExceptionally(thrown.toFailure());
+        }
+      } catch (RuntimeException | Error unreadable) {
+        sent.reply().completeExceptionally(unreadable);
+      }
+    }
+
+    private void attempt() {
+      long now = scheduler.nanoTime();
+      long nanosToNextAttempt = RETRY_INTERVAL.toNanos();
+      long remainingNanos = 0;
+      for (Sent<R> each : commands) {
+        long left = each.deadlineNanos() - now;
+        if (left > 0) {
+          nanosToNextAttempt = Math.min(nanosToNextAttempt, left);
+          remainingNanos = Math.max(remainingNanos, left);
+        } else if (!each.reply().isDone()) {
+          each.reply().completeExceptionally(failure(each.command().readOnly));
+        }
+      }
+      if (remainingNanos == 0) {
+        outcomes.complete(List.of());
         return;
       }
+      Duration remaining = Duration.ofNanos(remainingNanos);
       route
           .filter(_ -> copies == 0 || !isUndeclared())
           .ifPresent(current -> {
             var _ = current.send(request, copies++, remaining).whenComplete(this::onEnded);
           });
-      Registration timer =
-          scheduler.after(Collections.min(List.of(remaining, RETRY_INTERVAL)), this::attempt);
-      var _ = answer.thenRun(timer::close);
+      Registration timer = scheduler.after(Duration.ofNanos(nanosToNextAttempt), this::attempt);
+      var _ = outcomes.thenRun(timer::close);
     }
 
     private void onEnded(Answer reply, @Nullable Throwable failed) {
       if (failed == null) {
-        answer.complete(reply);
+        outcomes.complete(reply.outcomes());
       } else if (PeerClient.causeOf(failed) instanceof RuntimeFailure.Unavailable) {
         refusedCopies.incrementAndGet();
       }
     }
 
-    private RuntimeFailure failure() {
+    private RuntimeFailure failure(boolean readOnly) {
       if (copies == 0) {
         return EntityClient.unavailable("this node is currently not a member of its cluster");
       }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.util.concurrent.CompletableFuture;
+import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
@@ -101,6 +103,30 @@ final class InMemoryEntitiesTest {
   }
 
   @Test
+  void burstKeepsItsOrderAndFailsOnlyTheCommandsThatThrow() {
+    try (Cusinart client = Cusinart.connect(cluster.nodes().getFirst().self().address());
+        Entities thin =
+            Entities.open(client.services(), ShardSettings.DEFAULT.withTimeout(TIMEOUT))) {
+      // Together, the commands and the replies are far larger than a frame.
+      String large = "x".repeat(40_000);
+      for (Entities each : List.of(entities.getFirst(), entities.getLast(), thin)) {
+        var registers = each.inMemory("text régister", TextRegister.EMPTY);
+        var replies = new ArrayList<CompletableFuture<String>>();
+        var expected = new ArrayList<String>();
+        for (int i = 0; i < 30; i++) {
+          String text = (i < 10 ? large : "") + i;
+          var _ = registers.ask("burst", new Write(text));
+          replies.add(registers.ask("burst", new Throw()).exceptionally(_ -> "thrown"));
+          replies.add(registers.ask("burst", new Append("!")));
+          expected.addAll(List.of("thrown", text + "!"));
+        }
+
+        assertThat(replies).map(Stages::join).isEqualTo(expected);
+      }
+    }
+  }
+
+  @Test
   void failedCommandsLeaveTheEntityUnchanged() {
     String text = "x".repeat(100_000);
     ask(0, "failing", new Write(text));
@@ -181,12 +207,35 @@ final class InMemoryEntitiesTest {
                             7,
                             number,
                             node.objects().encode(new Append("" + number)),
+List.of(),
                             replyTo),
                     TIMEOUT))
             .toList();
 
     assertThat(node.objects().decode(Stages.join(answers.get(1)).reply())).isEqualTo("1");
     assertThat(node.objects().decode(Stages.join(answers.get(4)).reply())).isEqualTo("123");
+  }
+
+  @Test
+  void batchRunsOnceAndReportsTheCommandsThatHaveRun() {
+    KernelServices node = cluster.nodes().getFirst().services();
+    var system = ActorAccess.of(node).actors();
+    var definition =
+        new EntityDefinition<>(
+            "batch", TextRegister.EMPTY, Migration.NONE, new SimulatedCluster(1, 1).node(1).services(), new SlowCommands(node.scheduler()));
+    var entity =
+        new EntityRegion(
+            system,
+            system.systemActorOf(
+                EntityActor.create(definition, new NodeId("a")), "batch", Props.empty()));
+    byte[] append = definition.objects().encode(new Append("x"));
+    var batch = new InMemoryCommand(0, "a", 7, 1, append, List.of(append, append));
+
+    for (int copy = 0; copy < 2; copy++) {
+      assertThat(Stages.join(entity.send(batch, copy, TIMEOUT)).outcomes())
+          .map(each -> definition.objects().decode(each.reply()))
+          .isEqualTo(List.of("x", "xx", "xxx"));
+    }
   }
 
   @Test

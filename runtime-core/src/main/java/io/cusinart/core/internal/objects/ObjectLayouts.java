@@ -128,7 +128,7 @@ public final class ObjectLayouts {
   }
 
   /** Returns the instance fields of a class, except those that the JDK declares. */
-  static List<Field> fieldsOf(Class<?> type) {
+  public static List<Field> fieldsOf(Class<?> type) {
     var fields = new ArrayList<Field>();
     for (Class<?> each = type; !isJdk(each); each = each.getSuperclass()) {
       Arrays.stream(each.getDeclaredFields())

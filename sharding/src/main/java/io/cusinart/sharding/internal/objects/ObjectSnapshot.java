@@ -2,6 +2,7 @@ package io.cusinart.sharding.internal.objects;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.function.Predicate;
 import io.cusinart.core.internal.objects.ImmutabilityCache;
 import io.cusinart.core.internal.objects.ObjectLayout;
 import io.cusinart.core.internal.objects.ObjectLayout.Fixed;
@@ -166,6 +167,16 @@ public final class ObjectSnapshot<T> {
         .filter(each -> each.mayChange)
         .mapToLong(each -> Math.max(ObjectLayouts.sizeOf(each.value), each.parts.size()))
         .sum();
+  }
+
+  /** Tests if each object that may change is copied, has one referrer, and is of a given kind. */
+  public boolean isTreeOf(Predicate<Class<?>> kind) {
+    boolean tree = sharedClass == null;
+    for (int i = 0; tree && i < order.size(); i++) {
+      Node node = order.get(i);
+      tree = !node.mayChange || (node.referrers.size() <= 1 && kind.test(node.value.getClass()));
+    }
+    return tree;
   }
 
   /** Returns the class of an object that may change, but is neither copied nor restored. */

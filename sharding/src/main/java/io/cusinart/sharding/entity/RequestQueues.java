@@ -1,0 +1,133 @@
+package io.cusinart.sharding.entity;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.sharding.entity.EntityRequest.Batchable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * A queue of requests for each entity of one type. An entity has one request or one batch in
+ * flight, which keeps the order over retries. The next batch consists of the requests that have
+ * arrived meanwhile, so none waits for others to come. Thread-safe.
+ */
+final class RequestQueues {
+
+  private static final int MAX_BATCH_REQUESTS = 1_000;
+
+  private final Executor threads;
+  private final int maxRequests;
+
+  /** The requests without a reply. An entity has an entry for as long as its sender runs. */
+  private final Map<String, SequencedSet<QueuedRequest<?>>> queues = new HashMap<>();
+
+  private int requests;
+  private volatile boolean closed;
+
+  /** Creates empty queues. {@code threads} must not run anything on the calling thread. */
+  RequestQueues(Executor threads, int maxRequests) {
+    this.threads = threads;
+    this.maxRequests = maxRequests;
+  }
+
+  /** Adds a request and returns its reply; empty if the limit is reached. */
+  <R> Optional<CompletionStage<R>> offer(String id, QueuedRequest<R> request) {
+    return add(id, request)
+        ? Optional.of(request.reply().whenComplete((_, _) -> remove(id, request)))
+        : Optional.empty();
+  }
+
+  private synchronized boolean add(String id, QueuedRequest<?> request) {
+    if (requests >= maxRequests) {
+      return false;
+    }
+    boolean idle = !queues.containsKey(id);
+    queues.computeIfAbsent(id, _ -> new LinkedHashSet<>()).add(request);
+    requests++;
+    if (idle) {
+      sendNextOrEnd(id);
+    }
+    return true;
+  }
+
+  private synchronized void remove(String id, QueuedRequest<?> request) {
+    requireNonNull(queues.get(id)).remove(request);
+    requests--;
+  }
+
+  private synchronized void sendNextOrEnd(String id) {
+    SequencedSet<QueuedRequest<?>> queue = requireNonNull(queues.get(id));
+    if (queue.isEmpty()) {
+      queues.remove(id);
+      return;
+    }
+    QueuedRequest<?> first = queue.getFirst();
+    threads.execute(() -> {
+      var _ =
+          first
+              .whenTimeoutStarted()
+              .thenCompose(_ -> send(id, first))
+              .whenComplete((_, _) -> sendNextOrEnd(id));
+    });
+  }
+
+  private <R> CompletionStage<Void> send(String id, QueuedRequest<R> first) {
+    if (closed) {
+      first.expire();
+    }
+    if (first.reply().isDone() || !first.beginSending()) {
+      return CompletableFuture.completedStage(null);
+    }
+    var batch = new ArrayList<>(List.of(first));
+    return CompletableFuture.completedStage(first.request())
+        .thenCompose(request -> {
+          if (first.isBatchable() && request instanceof Batchable<R> batchable) {
+            addFollowers(id, batchable, batch);
+            if (batch.size() > 1) {
+              return batchable.sendBatch(batch).thenRun(() -> {});
+            }
+          }
+          return request.send(first.deadlineNanos()).thenAccept(first.reply()::complete);
+        })
+        .whenComplete((_, failure) -> {
+          for (QueuedRequest<R> each : batch) {
+            if (failure != null) {
+              each.reply().completeExceptionally(failure);
+            }
+            each.endSending();
+          }
+        });
+  }
+
+  @SuppressWarnings("unchecked") // The requests of a batch have one class.
+  private <R> void addFollowers(String id, Batchable<R> first, List<QueuedRequest<R>> batch) {
+    for (QueuedRequest<?> each : requestsBehind(id, batch.getFirst())) {
+      if (!each.isBatchable() || !first.canBatchWith(each.request())) {
+        return;
+      }
+      if (each.beginSending()) {
+        batch.add((QueuedRequest<R>) each);
+      }
+    }
+  }
+
+  private synchronized List<QueuedRequest<?>> requestsBehind(String id, QueuedRequest<?> first) {
+    SequencedSet<QueuedRequest<?>> queue = requireNonNull(queues.get(id));
+    return queue.size() == 1
+        ? List.of()
+        : queue.stream().limit(MAX_BATCH_REQUESTS).filter(each -> !each.equals(first)).toList();
+  }
+
+  /** Fails the waiting requests as their turns come, instead of sending them. */
+  void close() {
+    closed = true;
+  }
+}
