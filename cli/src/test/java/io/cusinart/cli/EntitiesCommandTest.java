@@ -2,6 +2,7 @@ package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.parallel.Resources;
 @Timeout(120)
 final class EntitiesCommandTest extends CommandFixture {
 
+  private static final String NONE = "this cluster has no stored entities";
+
   record Account(long cents) implements Entity<Account, Long, Long>, Due {
 
     @Override
@@ -34,6 +37,37 @@ final class EntitiesCommandTest extends CommandFixture {
     @Override
     public Next<Account, Long> on(Long more) {
       return save(new Account(cents + more), cents + more);
+    }
+  }
+
+  @Test
+  void clusterWithoutEntitiesSaysSoBeforeAndAfterTheyHaveStarted(@TempDir Path directory) {
+    String file = directory.resolve("entities.backup").toString();
+    try (var node = Cusinart.start(NodeSettings.defaults().withPort(0))) {
+      String at = "--at=" + node.self().address();
+
+      assertNoEntities(at);
+      assertThat(run("entities", at, "backup", file)).isNotZero();
+      assertThat(err.lines()).singleElement().asString().endsWith(NONE);
+      assertThat(run("entities", at, "restore", file)).isNotZero();
+      assertThat(err).contains("--service entities");
+      try (var _ = Entities.open(node.services())) {
+        assertNoEntities(at);
+      }
+    }
+  }
+
+  private void assertNoEntities(String at) {
+    assertThat(run("entities", at, "count")).as(err).isZero();
+    assertThat(out.lines()).containsExactly(NONE);
+    for (String action : List.of("list", "overdue")) {
+      assertThat(run("entities", at, action, "account")).as(err).isZero();
+      assertThat(out).isEmpty();
+      assertThat(err.lines()).containsExactly(NONE);
+    }
+    for (String action : List.of("show", "delete")) {
+      assertThat(run("entities", at, action, "account", "alice")).isNotZero();
+      assertThat(err.lines()).singleElement().asString().endsWith(NONE);
     }
   }
 
@@ -60,6 +94,10 @@ final class EntitiesCommandTest extends CommandFixture {
       assertThat(out).containsPattern("account +1970-01-01T00:00:00Z +alice").doesNotContain("bob");
       run("entities", at, "overdue", "acount");
       assertThat(err).contains("no entity has the type [acount]; the types are [account]");
+      run("entities", at, "list", "acount");
+      assertThat(err).contains("no entity has the type [acount]; the types are [account]");
+      run("entities", at, "show", "acount", "alice");
+      assertThat(err).contains("[acount/alice] does not exist", "the types are [account]");
       run("entities", at);
       assertThat(out).containsPattern("account +2");
       assertThat(run("entities", at, "list")).isEqualTo(ExitStatus.MISUSED);

@@ -1,5 +1,12 @@
 package io.cusinart.cli.admin;
 
+import java.util.Map;
+import java.time.Duration;
+import io.cusinart.cli.options.ServiceDirectory;
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
+import io.cusinart.core.operator.OperatorReply.NodeLine;
+import io.cusinart.core.operator.OperatorReply.Status;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
@@ -43,6 +50,8 @@ import picocli.CommandLine.Spec;
     })
 public final class EntitiesCommand implements Callable<Integer> {
 
+  private static final String SERVICE = "stored-entities";
+  private static final String NONE = "this cluster has no stored entities";
   private static final int PAGE_SIZE = 1_000;
   private static final String OVERDUE_ROW = "%-24s %-24s %s%n";
 
@@ -92,18 +101,75 @@ public final class EntitiesCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     try (OperatorClient client = endpoint.openClient()) {
-      run(EntityAdmin.of(client), out);
+      if (!runIfOpen(client, out) && !runOnAnyWorker(client.status(), out)) {
+        reportThatNoneWasUsed(out);
+      }
     }
     out.flush();
     return ExitStatus.DONE;
   }
 
+  /** Returns false if the node has not opened the entities, which start on first use. */
+  private boolean runIfOpen(OperatorClient node, PrintWriter out) {
+    boolean open = ServiceDirectory.lists(node.services(), SERVICE);
+    if (open) {
+      run(EntityAdmin.of(node), out);
+    }
+    return open;
+  }
+
+  /** Returns false only if it is certain that no worker has opened the entities. */
+  private boolean runOnAnyWorker(Status status, PrintWriter out) {
+    List<NodeInfo> workers =
+        status.nodes().stream().map(NodeLine::node).filter(NodeInfo::worker).toList();
+    for (NodeInfo each : workers) {
+      if (each.state() == NodeState.UP
+          && endpoint.askAt(each.address(), client -> runIfOpen(client, out))) {
+        return true;
+      }
+    }
+    if (workers.isEmpty() || workers.stream().anyMatch(each -> each.state() != NodeState.UP)) {
+      throw new RuntimeFailure.Unavailable(
+          "no worker that is up has stored entities, but others may; see `cusinart status`",
+          Duration.ofSeconds(1));
+    }
+    return false;
+  }
+
+  private void reportThatNoneWasUsed(PrintWriter out) {
+    switch (action) {
+      case COUNT -> out.println(NONE);
+      case LIST, OVERDUE -> printNotice(NONE);
+      case SHOW, DELETE, BACKUP -> throw new RuntimeFailure.Invalid(NONE);
+      case RESTORE ->
+          throw new RuntimeFailure.Invalid(
+              "this cluster has not used entities yet; start it with `--service entities`, or run a program that sends a command to one, and repeat the restore");
+    }
+  }
+
+  /** A notice is no error, because the last entity of a type may have been deleted. */
+  private void printNotice(String text) {
+    spec.commandLine().getErr().printf("%s%n", text).flush();
+  }
+
+  private String describeUnknownType(Set<String> known) {
+    return known.isEmpty()
+        ? NONE
+        : "no entity has the type [%s]; the types are %s".formatted(arguments.getFirst(), known);
+  }
+
+  private static void printCounts(Map<String, Long> counts, PrintWriter out) {
+    if (counts.isEmpty()) {
+      out.println(NONE);
+    } else {
+      out.printf("%-24s %s%n", "TYPE", "ENTITIES");
+      counts.forEach((type, count) -> out.printf("%-24s %s%n", type, count));
+    }
+  }
+
   private void run(EntityAdmin entities, PrintWriter out) {
     switch (action) {
-      case COUNT -> {
-        out.printf("%-24s %s%n", "TYPE", "ENTITIES");
-        entities.count().forEach((type, count) -> out.printf("%-24s %s%n", type, count));
-      }
+      case COUNT -> printCounts(entities.count(), out);
       // A script needs the exact ids.
       case LIST ->
           list(
@@ -116,10 +182,10 @@ public final class EntitiesCommand implements Callable<Integer> {
               .println(
                   entities
                       .show(arguments.getFirst(), arguments.getLast())
-                      .orElseThrow(this::notFound));
+                      .orElseThrow(() -> notFound(entities)));
       case DELETE -> {
         if (!entities.delete(arguments.getFirst(), arguments.getLast())) {
-          throw notFound();
+          throw notFound(entities);
         }
         out.println("deleted");
       }
@@ -136,8 +202,12 @@ public final class EntitiesCommand implements Callable<Integer> {
     }
   }
 
-  private static void list(EntityAdmin entities, String type, PrintWriter out) {
-    for (List<String> page = entities.list(type, null, PAGE_SIZE);
+  private void list(EntityAdmin entities, String type, PrintWriter out) {
+    List<String> first = entities.list(type, null, PAGE_SIZE);
+    if (first.isEmpty()) {
+      printNotice(describeUnknownType(entities.count().keySet()));
+    }
+    for (List<String> page = first;
         !page.isEmpty() && !out.checkError();
         page = entities.list(type, page.getLast(), PAGE_SIZE)) {
       page.forEach(out::println);
@@ -146,12 +216,9 @@ public final class EntitiesCommand implements Callable<Integer> {
 
   private void listOverdue(EntityAdmin entities, PrintWriter out) {
     Set<String> known = entities.count().keySet();
-    if (!known.containsAll(arguments)) {
-      // This is no error, because the last entity of a type may have expired.
-      spec.commandLine()
-          .getErr()
-          .printf("no entity has the type [%s]; the types are %s%n", arguments.getFirst(), known)
-          .flush();
+    if (known.isEmpty() || !known.containsAll(arguments)) {
+      printNotice(describeUnknownType(known));
+      return;
     }
     out.printf(OVERDUE_ROW, "TYPE", "DUE", "ID");
     for (String type : arguments.isEmpty() ? known : arguments) {
@@ -164,9 +231,13 @@ public final class EntitiesCommand implements Callable<Integer> {
     }
   }
 
-  private RuntimeFailure notFound() {
+  private RuntimeFailure notFound(EntityAdmin entities) {
+    Set<String> known = entities.count().keySet();
+    String advice =
+        known.contains(arguments.getFirst())
+            ? "see `cusinart entities list %s`".formatted(ShellWords.quote(arguments.getFirst()))
+            : describeUnknownType(known);
     return new RuntimeFailure.Invalid(
-        "[%s] does not exist; see `cusinart entities list %s`"
-            .formatted(String.join("/", arguments), ShellWords.quote(arguments.getFirst())));
+        "[%s] does not exist; %s".formatted(String.join("/", arguments), advice));
   }
 }
