@@ -6,6 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Set;
+import java.io.InputStream;
+import io.cusinart.files.internal.text.NeighbourSource;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.files.internal.copy.CopyProgress;
 import io.cusinart.files.internal.copy.CopyProgress.Counts;
@@ -148,6 +152,53 @@ final class FileCopyTest {
     editSecretly(out.resolve("a b/c/deep"), "six");
     assertThat(download("store:both/x", out)).isEqualTo(oneCopied);
     assertThat(out.resolve("a b/c/deep")).hasContent("two");
+  }
+
+  @Test
+  void tinyFilesShareAllocationsAndABadOneFailsAlone(@TempDir Path in, @TempDir Path out)
+      throws IOException {
+    for (int i = 0; i < 200; i++) {
+      Files.write(in.resolve("f" + i), randomBytes(i));
+    }
+    Path longKey = in.resolve("x".repeat(250)).resolve("y".repeat(250));
+    Files.write(Files.createDirectories(longKey).resolve("z".repeat(100)), new byte[1]);
+    String target = "store:tiny/" + "p".repeat(500);
+    Set<Path> before = Set.copyOf(cluster.chunks("a"));
+
+    assertThat(upload(in, target)).isEqualTo(new Counts(201, 19_901, 200, 0, 1, 19_900, 0));
+    assertThat(notices).last().asString().contains("zzz", "was not copied");
+    // The name of a chunk ends with the nonce of its allocation.
+    assertThat(
+            cluster.chunks("a").stream()
+                .filter(each -> !before.contains(each))
+                .map(each -> each.toString().replaceAll(".*-", ""))
+                .distinct())
+        .hasSizeLessThanOrEqualTo(3);
+    assertThat(download(target, out).copied()).isEqualTo(200);
+    for (int i = 0; i < 200; i++) {
+      assertThat(out.resolve("f" + i)).hasSameBinaryContentAs(in.resolve("f" + i));
+    }
+  }
+
+  @Test
+  void neighboursAreReadInAnyOrderAndOnlyInTheirListedVersions() throws IOException {
+    putAll("near", "a", "b", "c", "d", "e", "f", "g");
+    List<Split> splits = store.splits("near", "");
+    store.put("near", "c", new byte[1]);
+    store.delete("near", "f");
+
+    for (List<Split> order : List.of(splits, splits.reversed())) {
+      var opener = NeighbourSource.openerOf(store, 3);
+      for (Split each : order) {
+        if (Set.of("c", "f").contains(each.key())) {
+          assertThatThrownBy(() -> opener.apply(each)).isInstanceOf(RuntimeFailure.Invalid.class);
+        } else {
+          try (InputStream content = opener.apply(each)) {
+            assertThat(content).hasContent(each.key());
+          }
+        }
+      }
+    }
   }
 
   @Test

@@ -66,8 +66,18 @@ public final class ChunkUpload {
 
   /** Sends the last block, and returns once the chunk is durable on the holders that remain. */
   public ChunkLocation seal(byte[] block) {
+    beginSealing(block);
+    return awaitSealed();
+  }
+
+  /** Sends the last block, and does not wait for it. */
+  public void beginSealing(byte[] block) {
     awaitAllBut(0);
     send(Verb.SEAL, block);
+  }
+
+  /** Waits for the block of {@link #beginSealing}. */
+  public ChunkLocation awaitSealed() {
     awaitAllBut(0);
     return new ChunkLocation(
         id, length, holders.stream().map(each -> each.id().value()).sorted().toList());

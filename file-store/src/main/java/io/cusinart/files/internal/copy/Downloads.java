@@ -2,6 +2,7 @@ package io.cusinart.files.internal.copy;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.cusinart.files.internal.text.NeighbourSource;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.files.OutputFile;
 import io.cusinart.core.services.HealthIssue;
@@ -176,7 +177,7 @@ public record Downloads(StorePath source, Path target, boolean intoFolder, boole
   /** Returns the downloads with the files that their links lead to. */
   private static List<FileDownload> copy(List<FileDownload> named, TransferPool pool) {
     List<FileDownload> downloads = DownloadTargets.resolve(named, pool.progress());
-    pool.run(downloads);
+    pool.run(withSharedLookups(downloads));
     Set<String> stems =
         downloads.stream().map(each -> FileDownload.stemOf(each.partialFile())).collect(toSet());
     downloads.stream()
@@ -185,6 +186,17 @@ public record Downloads(StorePath source, Path target, boolean intoFolder, boole
         .filter(Files::isDirectory)
         .forEach(folder -> deletePartialFiles(folder, stems, pool.progress()));
     return downloads;
+  }
+
+  private static List<FileDownload> withSharedLookups(List<FileDownload> downloads) {
+    int small = (int) downloads.stream().filter(TransferPool::isSmall).count();
+    if (small == 0) {
+      return downloads;
+    }
+    var opener = NeighbourSource.openerOf(downloads.getFirst().store(), small);
+    return downloads.stream()
+        .map(each -> TransferPool.isSmall(each) ? each.withOpener(opener) : each)
+        .toList();
   }
 
   /** Deletes what interrupted copies of other versions have left. */

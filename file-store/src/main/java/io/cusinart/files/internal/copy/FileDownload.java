@@ -3,6 +3,7 @@ package io.cusinart.files.internal.copy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import java.util.function.Function;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.internal.files.OutputFile;
@@ -32,10 +33,11 @@ import java.util.regex.Pattern;
  * file's name once it is complete. Its name depends on the content, so only a copy of the same
  * content continues it. Immutable.
  *
+ * @param opener opens the bytes of the object
  * @param file an absolute path. A symbolic link would be replaced, so {@link DownloadTargets}
  *     follows it first
  */
-record FileDownload(ObjectStore store, String bucket, ObjectInfo object, Path file)
+record FileDownload(ObjectStore store, Function<Split, InputStream> opener, String bucket, ObjectInfo object, Path file)
     implements Transfer {
 
   /** A partial file is forced to disk at each multiple of this size, before it grows beyond it. */
@@ -45,6 +47,14 @@ record FileDownload(ObjectStore store, String bucket, ObjectInfo object, Path fi
   private static final int HASH_BYTES = 8;
   private static final Pattern PARTIAL_NAME =
       Pattern.compile("\\.cusinart-[0-9a-f]{16}-[0-9a-f]{16}\\.part");
+
+  FileDownload(ObjectStore store, String bucket, ObjectInfo object, Path file) {
+    this(store, store::open, bucket, object, file);
+  }
+
+  FileDownload withOpener(Function<Split, InputStream> other) {
+    return new FileDownload(store, other, bucket, object, file);
+  }
 
   static boolean isPartialFile(Path path) {
     return isPartialName(String.valueOf(path.getFileName()));
@@ -62,8 +72,7 @@ record FileDownload(ObjectStore store, String bucket, ObjectInfo object, Path fi
 
   Path partialFile() {
     return file.resolveSibling(
-        ".cusinart-%s-%s.part"
-            .formatted(hash(String.valueOf(file.getFileName())), hash(object.etag())));
+".cusinart-" + hash(String.valueOf(file.getFileName())) + "-" + hash(object.etag()) + ".part");
   }
 
   private static String hash(String text) {
@@ -104,7 +113,9 @@ record FileDownload(ObjectStore store, String bucket, ObjectInfo object, Path fi
     if (Files.isDirectory(file)) {
       throw new RuntimeFailure.Invalid("[%s] is a folder; move it away".formatted(file));
     }
-    Files.createDirectories(folder());
+    if (!Files.isDirectory(folder())) {
+      Files.createDirectories(folder());
+    }
     Path partial = partialFile();
     var output = new OutputFile(file, false);
     try (FileChannel target =
@@ -133,7 +144,7 @@ record FileDownload(ObjectStore store, String bucket, ObjectInfo object, Path fi
     long from = target.position();
     var block = new byte[Math.clamp(size(), 1, BUFFER_BYTES)];
     var rest = new Split(bucket, object.key(), object.version(), from, size() - from, List.of());
-    try (InputStream source = store.open(rest)) {
+    try (InputStream source = opener.apply(rest)) {
       for (int count; (count = source.readNBytes(block, 0, block.length)) > 0; ) {
         for (ByteBuffer bytes = ByteBuffer.wrap(block, 0, count); bytes.hasRemaining(); ) {
           target.write(bytes);

@@ -1,5 +1,10 @@
 package io.cusinart.files.internal.copy;
 
+import java.util.List;
+import java.util.Set;
+import java.util.LinkedHashMap;
+import java.io.ByteArrayOutputStream;
+import io.cusinart.files.internal.objects.BatchWrite;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.files.ObjectContent;
 import io.cusinart.files.ObjectInfo;
@@ -50,6 +55,33 @@ record FileUpload(
           requireUnmodified(before);
         };
     var _ = store.write(target.bucket(), target.path(), content);
+  }
+
+  /** Copies tiny files to one bucket, as a {@link BatchCopy}. */
+  static List<FileUpload> copyTogether(List<FileUpload> uploads) {
+    var contents = new LinkedHashMap<String, byte[]>();
+    for (FileUpload each : uploads) {
+      each.readAsListed().ifPresent(bytes -> contents.put(each.target.path(), bytes));
+    }
+    FileUpload first = uploads.getFirst();
+    Set<String> stored = new BatchWrite(first.store, first.target.bucket()).run(contents);
+    return uploads.stream().filter(each -> stored.contains(each.target.path())).toList();
+  }
+
+  /** Reads the whole file; empty if that fails, or the file has changed its size or changes. */
+  private Optional<byte[]> readAsListed() {
+    try {
+      BasicFileAttributes before = Files.readAttributes(file, BasicFileAttributes.class);
+      if (before.size() != size) {
+        return Optional.empty();
+      }
+      var content = new ByteArrayOutputStream((int) size);
+      new FileParts(file, size).copy(0, content, _ -> {});
+      requireUnmodified(before);
+      return Optional.of(content.toByteArray());
+    } catch (IOException | RuntimeFailure.Invalid _) {
+      return Optional.empty();
+    }
   }
 
   private void copyParts(FileParts parts, BasicFileAttributes before, CopyProgress.Attempt attempt)

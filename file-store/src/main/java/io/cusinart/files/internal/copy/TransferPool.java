@@ -1,5 +1,8 @@
 package io.cusinart.files.internal.copy;
 
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.stream.Gatherers;
 import io.cusinart.api.RuntimeFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,10 +32,19 @@ public final class TransferPool {
   /** A large file has several blocks in flight, so a few of them fill the network. */
   private static final int THREADS_FOR_LARGE_FILES = 3;
 
+  /** While one batch waits for the directory, others keep the disks busy. */
+  private static final int THREADS_FOR_BATCHES = 4;
+
+  private static final int MAX_BATCH_FILES = 128;
+  private static final long MAX_BATCHED_BYTES = 64 << 10;
   private static final long MAX_SMALL_BYTES = 1 << 20;
   private static final int MAX_ATTEMPTS = 4;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
+
+  private interface Step {
+    void run() throws IOException;
+  }
 
   private final CopyProgress progress;
   private final Consumer<CopyProgress.Counts> reports;
@@ -48,27 +60,60 @@ public final class TransferPool {
     return progress;
   }
 
+  static boolean isSmall(Transfer transfer) {
+    return transfer.size() <= MAX_SMALL_BYTES;
+  }
+
   /**
    * Blocks until each transfer has ended or was reported as a problem.
    *
    * @throws RuntimeFailure if the copy cannot continue
    */
   void run(List<? extends Transfer> transfers) {
-    var small = new ConcurrentLinkedQueue<Transfer>();
-    var large = new ConcurrentLinkedQueue<Transfer>();
-    for (Transfer each : transfers) {
-      progress.expectFile(each.size());
-      (each.size() > MAX_SMALL_BYTES ? large : small).add(each);
-    }
+    transfers.forEach(each -> progress.expectFile(each.size()));
+    runWorkers(workersFor(transfers));
+  }
+
+  /** Like {@link #run(List)}, but copies tiny files in batches. */
+  <T extends Transfer> void run(List<T> transfers, BatchCopy<T> together) {
+    transfers.forEach(each -> progress.expectFile(each.size()));
+    List<Runnable> workers =
+        workersFor(transfers.stream().filter(each -> each.size() > MAX_BATCHED_BYTES).toList());
+    List<List<T>> batches =
+        transfers.stream()
+            .filter(each -> each.size() <= MAX_BATCHED_BYTES)
+            .gather(Gatherers.windowFixed(MAX_BATCH_FILES))
+            .toList();
+    workers.addAll(workersFor(batches, THREADS_FOR_BATCHES, each -> copyBatch(each, together)));
+    runWorkers(workers);
+  }
+
+  private List<Runnable> workersFor(List<? extends Transfer> transfers) {
+    List<? extends Transfer> large = transfers.stream().filter(each -> !isSmall(each)).toList();
+    List<? extends Transfer> small = transfers.stream().filter(TransferPool::isSmall).toList();
+    var workers = new ArrayList<Runnable>();
+    workers.addAll(workersFor(large, THREADS_FOR_LARGE_FILES, this::copyIfChanged));
+    workers.addAll(workersFor(small, THREADS_FOR_SMALL_FILES, this::copyIfChanged));
+    return workers;
+  }
+
+  /** Returns workers that take the items from one queue. */
+  private <T> List<Runnable> workersFor(List<? extends T> items, int threads, Consumer<T> action) {
+    Queue<T> queue = new ConcurrentLinkedQueue<>(items);
+    Runnable drain =
+        () -> {
+          for (T next = queue.poll(); next != null && !isStopped(); next = queue.poll()) {
+            action.accept(next);
+          }
+        };
+    return Collections.nCopies(Math.min(threads, items.size()), drain);
+  }
+
+  private void runWorkers(List<Runnable> actions) {
     try (ExecutorService threads =
         Executors.newThreadPerTaskExecutor(Thread.ofPlatform().name("copy-", 1).factory())) {
       var workers = new ArrayList<CompletableFuture<?>>();
-      for (int i = 0; i < THREADS_FOR_LARGE_FILES + THREADS_FOR_SMALL_FILES; i++) {
-        Queue<Transfer> queue = i < THREADS_FOR_LARGE_FILES ? large : small;
-        if (!queue.isEmpty()) {
-          workers.add(CompletableFuture.runAsync(() -> drain(queue), threads));
-        }
-      }
+      actions.forEach(each -> workers.add(CompletableFuture.runAsync(each, threads)));
       try {
         await(allOrFirstFailure(workers));
       } finally {
@@ -107,25 +152,55 @@ public final class TransferPool {
     }
   }
 
-  private void drain(Queue<Transfer> queue) {
-    for (Transfer next = queue.poll(); next != null && !isStopped(); next = queue.poll()) {
-      try {
-        CopyProgress.Attempt comparison = progress.new Attempt();
-        boolean unchanged = next.isUnchanged(comparison::addKept);
-        comparison.discard();
-        if (unchanged) {
-          progress.countUnchanged(next.size());
-        } else {
-          copyWithRetries(next);
-        }
-      } catch (IOException failed) {
-        // Stopping interrupts the other threads, which closes their files.
-        if (!isStopped()) {
-          progress.reportProblem(next.name(), next.explain(failed));
-        }
-      } catch (RuntimeFailure.Invalid | RuntimeFailure.Corrupt refused) {
-        progress.reportProblem(next.name(), String.valueOf(refused.getMessage()));
+  private <T extends Transfer> void copyBatch(List<T> batch, BatchCopy<T> together) {
+    var changed = new LinkedHashSet<T>();
+    for (T each : batch) {
+      reportProblems(
+          each,
+          () -> {
+            if (!skipIfUnchanged(each)) {
+              changed.add(each);
+            }
+          });
+    }
+    for (T copied : changed.isEmpty() ? List.<T>of() : together.copy(List.copyOf(changed))) {
+      changed.remove(copied);
+      progress.new Attempt().addCopied(copied.size());
+      progress.countCopied();
+    }
+    changed.forEach(each -> reportProblems(each, () -> copyWithRetries(each)));
+  }
+
+  private void copyIfChanged(Transfer transfer) {
+    reportProblems(
+        transfer,
+        () -> {
+          if (!skipIfUnchanged(transfer)) {
+            copyWithRetries(transfer);
+          }
+        });
+  }
+
+  private boolean skipIfUnchanged(Transfer transfer) throws IOException {
+    CopyProgress.Attempt comparison = progress.new Attempt();
+    boolean unchanged = transfer.isUnchanged(comparison::addKept);
+    comparison.discard();
+    if (unchanged) {
+      progress.countUnchanged(transfer.size());
+    }
+    return unchanged;
+  }
+
+  private void reportProblems(Transfer transfer, Step step) {
+    try {
+      step.run();
+    } catch (IOException failed) {
+      // Stopping interrupts the other threads, which closes their files.
+      if (!isStopped()) {
+        progress.reportProblem(transfer.name(), transfer.explain(failed));
       }
+    } catch (RuntimeFailure.Invalid | RuntimeFailure.Corrupt refused) {
+      progress.reportProblem(transfer.name(), String.valueOf(refused.getMessage()));
     }
   }
 

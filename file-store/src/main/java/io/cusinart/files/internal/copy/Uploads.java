@@ -81,7 +81,7 @@ public record Uploads(Path source, StorePath target, boolean delete) {
       Optional<ObjectInfo> earlier = Optional.ofNullable(existing.get(place.path()));
       uploads.add(new FileUpload(objects, each.path(), each.size(), place, earlier));
     }
-    pool.run(uploads);
+    pool.run(uploads, FileUpload::copyTogether);
     if (!Files.isDirectory(source)) {
       return uploads.getFirst().target();
     }

@@ -13,7 +13,7 @@ public final class ObjectNames {
   static final int MAX_KEY_BYTES = 1_024;
 
   /** The order of UTF-8 bytes, which is that of code points. */
-  static final Comparator<String> ORDER = ObjectNames::compare;
+  public static final Comparator<String> ORDER = ObjectNames::compare;
 
   private static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
 

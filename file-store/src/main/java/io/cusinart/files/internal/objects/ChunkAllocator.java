@@ -66,7 +66,9 @@ final class ChunkAllocator {
         spares.requests = 0;
       }
       spares.requests++;
-      if (!spares.ids.isEmpty()) {
+      // Many writers would each allocate singly while the next batch is on its way.
+      boolean refillEarly = spares.requests > MAX_BATCH && spares.ids.size() < MAX_BATCH / 2;
+      if (!spares.ids.isEmpty() && (spares.refilling || !refillEarly)) {
         return spares.ids.remove();
       }
       period = spares.sinceNanos;
@@ -99,7 +101,8 @@ final class ChunkAllocator {
     }
   }
 
-  private List<ChunkId> allocate(String bucket, int count, Duration grace) {
+  /** Allocates ids with one command. Blocks. */
+  List<ChunkId> allocate(String bucket, int count, Duration grace) {
     var command =
         new Allocate(bucket, ThreadLocalRandom.current().nextLong(), lease.toMillis(), count);
     return directory.prepare(bucket, command, Allocated.class, grace).ids();

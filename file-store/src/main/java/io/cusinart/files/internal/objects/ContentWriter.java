@@ -38,12 +38,12 @@ public final class ContentWriter extends OutputStream {
   private static final int FIRST_BUFFER_BYTES = 16 << 10;
 
   private final FileStore store;
-  private final String bucket;
-  private final Duration grace;
+  private final Supplier<ChunkId> newIds;
   private final Leases.Lease lease;
   private final MessageDigest md5 = ETags.digest("MD5");
   private final List<ChunkLocation> chunks = new ArrayList<>();
   private @Nullable ChunkUpload upload;
+  private @Nullable ChunkUpload sealing;
   private byte[] block = {};
   private int blockBytes = ChunkStore.BLOCK_BYTES;
   private int filled;
@@ -54,9 +54,12 @@ public final class ContentWriter extends OutputStream {
   private volatile boolean settled;
 
   ContentWriter(FileStore store, String bucket, Duration grace) {
+    this(store, () -> store.allocator().next(bucket, grace));
+  }
+
+  ContentWriter(FileStore store, Supplier<ChunkId> newIds) {
     this.store = store;
-    this.bucket = bucket;
-    this.grace = grace;
+    this.newIds = newIds;
     this.lease = store.leases().open();
   }
 
@@ -130,9 +133,7 @@ public final class ContentWriter extends OutputStream {
 
   private void sendBlock(boolean last) {
     ChunkUpload current = upload == null ? beginChunk() : upload;
-    byte[] bytes = filled == block.length ? block : Arrays.copyOf(block, filled);
-    block = new byte[0];
-    filled = 0;
+    byte[] bytes = takeBlock();
     if (last || current.length() + bytes.length == ChunkLocation.MAX_BYTES) {
       chunks.add(current.seal(bytes));
       upload = null;
@@ -142,12 +143,19 @@ public final class ContentWriter extends OutputStream {
     }
   }
 
+  private byte[] takeBlock() {
+    byte[] bytes = filled == block.length ? block : Arrays.copyOf(block, filled);
+    block = new byte[0];
+    filled = 0;
+    return bytes;
+  }
+
   private ChunkUpload beginChunk() {
     if (chunks.size() == ObjectEntry.MAX_CHUNKS) {
       throw new RefusedException(
           Reason.TOO_LARGE, "an object has at most 1 TiB; split it into several");
     }
-    ChunkId id = store.allocator().next(bucket, grace);
+    ChunkId id = newIds.get();
     lease.add(id);
     StorageNodes nodes = store.nodes();
     List<StorageNode> holders = ChunkPlacement.forWrite(id, nodes.all(), nodes.self());
@@ -182,11 +190,22 @@ public final class ContentWriter extends OutputStream {
         .formatted(node.name(), shortage.isEmpty() ? "" : " (" + shortage + ")");
   }
 
+  /** Sends the last bytes without waiting for them. Only {@link #finish} may follow. */
+  void beginFinishing() {
+    if (filled > 0) {
+      ChunkUpload current = upload == null ? beginChunk() : upload;
+      current.beginSealing(takeBlock());
+      sealing = current;
+    }
+  }
+
   /** Makes all bytes durable, and returns their chunks with their MD5 as the ETag. */
-  private Content finish() {
+  Content finish() {
     requireOpen();
     ended = true;
-    if (filled > 0) {
+    if (sealing != null) {
+      chunks.add(sealing.awaitSealed());
+    } else if (filled > 0) {
       send(true);
     }
     requireHolders(chunks);

@@ -147,6 +147,10 @@ public final class FileStore implements AutoCloseable {
     return timeout;
   }
 
+  long nanoTime() {
+    return scheduler.nanoTime();
+  }
+
   /** Returns the date for a command, in milliseconds since 1970. */
   public long now() {
     return scheduler.currentTimeMillis();

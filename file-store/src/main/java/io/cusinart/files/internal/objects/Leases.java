@@ -19,6 +19,7 @@ import java.util.stream.Gatherers;
 final class Leases implements AutoCloseable {
 
   private static final int RENEWALS_PER_LEASE = 5;
+  private static final Duration MAX_DELAY = Duration.ofSeconds(1);
   private static final int MAX_CHUNKS_PER_COMMAND = 50_000;
 
   /** The chunks of one reader or writer. */
@@ -61,6 +62,11 @@ final class Leases implements AutoCloseable {
     this.directory = directory;
     this.duration = duration;
     schedule();
+  }
+
+  /** Returns the time by which a reader may begin its lease after it has located the chunks. */
+  long maxDelayNanos() {
+    return Math.min(MAX_DELAY.toNanos(), duration.toNanos() / RENEWALS_PER_LEASE);
   }
 
   Lease open() {

@@ -77,9 +77,16 @@ public final class SplitText {
 
   /** Prepares to read a split for the program of the calling thread, which gets the warnings. */
   public static SplitText of(ObjectStore store, Split split) {
-    return store instanceof InputWarning.Router router
-        ? new SplitText(store::open, split, router.warningsOfCaller())
-        : new SplitText(store::open, split);
+    return readerOf(store, 1).apply(split);
+  }
+
+  /** Prepares to read a number of splits in about the order of their keys. */
+  static Function<Split, SplitText> readerOf(ObjectStore store, int count) {
+    Function<Split, InputStream> opener = NeighbourSource.openerOf(store, count);
+    return split ->
+        store instanceof InputWarning.Router router
+            ? new SplitText(opener, split, router.warningsOfCaller())
+            : new SplitText(opener, split);
   }
 
   /** Returns the name of a split's object for messages. */
