@@ -2,7 +2,6 @@ package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
@@ -11,6 +10,7 @@ import io.cusinart.sharding.entity.Entities;
 import io.cusinart.sharding.entity.Entity;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,5 @@
 package io.cusinart.sharding.entity;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.serialization.WireMessage;
@@ -10,7 +8,9 @@ import io.cusinart.sharding.entity.Entity.Next;
 import io.cusinart.sharding.internal.objects.ObjectSnapshot;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -50,7 +50,13 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
    * @param following the other commands of its batch; null from a caller that sends no batches
    */
   record Ask(
-      int shard, String id, long caller, long number, byte[] command, @Nullable List<byte[]> following, ActorRef<Answer> replyTo)
+      int shard,
+      String id,
+      long caller,
+      long number,
+      byte[] command,
+      @Nullable List<byte[]> following,
+      ActorRef<Answer> replyTo)
       implements WireMessage {}
 
   /**
@@ -59,7 +65,9 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
    * @param following the outcomes of as many of the following commands as have run; null from a
    *     worker that runs no batches
    */
-  record Answer(long number, byte[] reply, @Nullable Thrown thrown, @Nullable List<Outcome> following) implements WireMessage {
+  record Answer(
+      long number, byte[] reply, @Nullable Thrown thrown, @Nullable List<Outcome> following)
+      implements WireMessage {
 
     List<Outcome> outcomes() {
       var all = new ArrayList<>(List.of(new Outcome(reply, thrown)));

@@ -1,10 +1,8 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.services.Mailboxes;
 import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.core.services.PeerClient;
-import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.internal.client.BatchCompleter;
 import io.cusinart.sharding.internal.client.PendingWrites;
@@ -19,8 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,23 +1,23 @@
 package io.cusinart.sharding.entity;
 
-import io.cusinart.sharding.entity.StoreOperation.BatchRequest;
-import io.cusinart.sharding.entity.StoreOperation.BatchedCommand;
-import io.cusinart.sharding.entity.StoreOperation.Replies;
 import io.cusinart.sharding.entity.BatchExecution.Encoded;
 import io.cusinart.sharding.entity.BatchExecution.Failed;
 import io.cusinart.sharding.entity.BatchExecution.Input;
 import io.cusinart.sharding.entity.BatchExecution.Result;
 import io.cusinart.sharding.entity.BatchExecution.Site;
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import io.cusinart.sharding.entity.StoreCommand.Request;
+import io.cusinart.sharding.entity.StoreOperation.BatchRequest;
+import io.cusinart.sharding.entity.StoreOperation.BatchedCommand;
 import io.cusinart.sharding.entity.StoreOperation.Commit;
+import io.cusinart.sharding.entity.StoreOperation.Replies;
 import io.cusinart.sharding.entity.StoreReply.State;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,11 +1,11 @@
 package io.cusinart.sharding.entity;
 
-import java.util.List;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.sharding.entity.EntityActor.Answer;
 import io.cusinart.sharding.entity.EntityActor.Ask;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -81,7 +81,7 @@ record EntityRegion(ActorSystem<?> system, ActorRef<Ask> region) implements Enti
                 command.caller(),
                 command.number(),
                 command.command(),
-command.following(),
+                command.following(),
                 replyTo),
         timeout);
   }
@@ -97,7 +97,8 @@ command.following(),
 
   /** Has the coordinator allocate a shard. */
   void allocate(int shard) {
-    region.tell(new Ask(shard, "", 0, EntityActor.PROBE, new byte[0], List.of(), system.ignoreRef()));
+    region.tell(
+        new Ask(shard, "", 0, EntityActor.PROBE, new byte[0], List.of(), system.ignoreRef()));
   }
 
   /** The source of Pekko's ids: an entity's is its shard, a hyphen and its own id. */

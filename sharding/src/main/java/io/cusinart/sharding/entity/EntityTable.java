@@ -2,14 +2,12 @@ package io.cusinart.sharding.entity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cusinart.sharding.entity.StoreOperation.BatchCommit;
-import io.cusinart.sharding.entity.StoreOperation.BatchRequest;
-import io.cusinart.sharding.entity.StoreOperation.ReadForBatch;
-import io.cusinart.sharding.entity.StoreOperation.KeyedReply;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreCommand.Save;
 import io.cusinart.sharding.entity.StoreCommand.Update;
+import io.cusinart.sharding.entity.StoreOperation.BatchCommit;
+import io.cusinart.sharding.entity.StoreOperation.BatchRequest;
 import io.cusinart.sharding.entity.StoreOperation.Commit;
 import io.cusinart.sharding.entity.StoreOperation.Count;
 import io.cusinart.sharding.entity.StoreOperation.Counts;
@@ -17,11 +15,13 @@ import io.cusinart.sharding.entity.StoreOperation.Delete;
 import io.cusinart.sharding.entity.StoreOperation.Export;
 import io.cusinart.sharding.entity.StoreOperation.Ids;
 import io.cusinart.sharding.entity.StoreOperation.Item;
+import io.cusinart.sharding.entity.StoreOperation.KeyedReply;
 import io.cusinart.sharding.entity.StoreOperation.KeyedRequest;
 import io.cusinart.sharding.entity.StoreOperation.LeaseDue;
 import io.cusinart.sharding.entity.StoreOperation.ListDue;
 import io.cusinart.sharding.entity.StoreOperation.ListIds;
 import io.cusinart.sharding.entity.StoreOperation.Page;
+import io.cusinart.sharding.entity.StoreOperation.ReadForBatch;
 import io.cusinart.sharding.entity.StoreOperation.ReadUnlessHosted;
 import io.cusinart.sharding.entity.StoreOperation.Refusal;
 import io.cusinart.sharding.entity.StoreOperation.Restore;
@@ -130,10 +130,7 @@ final class EntityTable {
   }
 
   private long growthOf(String key, String idempotencyKey, byte[] data) {
-    byte[] before =
-        idempotencyKey.isEmpty()
-            ? stateOf(key).data()
-            : receiptOf(key, idempotencyKey);
+    byte[] before = idempotencyKey.isEmpty() ? stateOf(key).data() : receiptOf(key, idempotencyKey);
     return data.length == 0
         ? 0
         : sizeOf(key, idempotencyKey, data) - sizeOf(key, idempotencyKey, before);
@@ -154,7 +151,15 @@ final class EntityTable {
       case Delete(String key) -> new Replied(delete(key) ? new byte[] {1} : new byte[0]);
       case Restore(List<Item> items) -> restore(items, timeMillis);
       case Refusal refusal -> new Refused(refusal);
-      case Request _, Count _, ListIds _, Export _, ListDue _, LeaseDue _, ReadUnlessHosted _, BatchRequest _, ReadForBatch _ ->
+      case Request _,
+          Count _,
+          ListIds _,
+          Export _,
+          ListDue _,
+          LeaseDue _,
+          ReadUnlessHosted _,
+          BatchRequest _,
+          ReadForBatch _ ->
           State.NONE;
     };
   }

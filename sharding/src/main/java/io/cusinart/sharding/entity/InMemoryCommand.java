@@ -1,7 +1,7 @@
 package io.cusinart.sharding.entity;
 
-import java.util.List;
 import io.cusinart.api.RuntimeFailure;
+import java.util.List;
 
 /**
  * A command to an in-memory entity. All its copies have the same caller and number.
@@ -9,7 +9,8 @@ import io.cusinart.api.RuntimeFailure;
  * @param following the other commands of its batch
  */
 @SuppressWarnings("ArrayRecordComponent") // Commands are never compared.
-record InMemoryCommand(int shard, String id, long caller, long number, byte[] command, List<byte[]> following) {
+record InMemoryCommand(
+    int shard, String id, long caller, long number, byte[] command, List<byte[]> following) {
 
   /** Maximum size of an encoded command or reply: half a frame between actor systems. */
   static final int MAX_MESSAGE_BYTES = 128 * 1_024;

@@ -1,7 +1,5 @@
 package io.cusinart.sharding.entity;
 
-import io.cusinart.sharding.entity.EntityActor.Outcome;
-import java.util.ArrayList;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
@@ -15,18 +13,18 @@ import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.entity.EntityActor.Answer;
+import io.cusinart.sharding.entity.EntityActor.Outcome;
 import io.cusinart.sharding.replication.RaftShards;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

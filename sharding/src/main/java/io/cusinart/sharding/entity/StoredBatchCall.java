@@ -82,7 +82,9 @@ final class StoredBatchCall<S extends Entity<S, C, R>, C, R> {
     boolean readOnly = IntStream.range(0, commands.size()).allMatch(i -> callAt(i).isQuery());
     return (readOnly ? type.catalog().query(request) : type.catalog().execute(request))
         .handle((reply, failure) ->
-            failure == null ? onLeaderReply(reply, commands.size()) : fail(commands.size(), failure))
+            failure == null
+                ? onLeaderReply(reply, commands.size())
+                : fail(commands.size(), failure))
         .thenCompose(next -> next);
   }
 

@@ -88,7 +88,7 @@ final class Basket implements Entity<Basket, Basket.Command, List<Integer>>, Due
       case DELETE -> {
         return Next.delete(items);
       }
-      case OUTGROW -> padding += "x".repeat(EntityStateCodec.MAX_STATE_BYTES);
+      case OUTGROW -> padding = padding.concat("x".repeat(EntityStateCodec.MAX_STATE_BYTES));
     }
     return save(this, items);
   }

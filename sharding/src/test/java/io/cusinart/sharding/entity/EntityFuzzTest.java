@@ -50,8 +50,10 @@ final class EntityFuzzTest {
             new StoreCommand.Request("t/a", 5, DATA),
             new StoreOperation.KeyedRequest("t/a", "key", 5, DATA),
             COMMIT,
-            new StoreOperation.BatchRequest("t/a", List.of(new StoreOperation.BatchedCommand("key", 5, DATA))),
-            new StoreOperation.BatchCommit(COMMIT, List.of(new StoreOperation.KeyedReply("other", DATA)), 1),
+            new StoreOperation.BatchRequest(
+                "t/a", List.of(new StoreOperation.BatchedCommand("key", 5, DATA))),
+            new StoreOperation.BatchCommit(
+                COMMIT, List.of(new StoreOperation.KeyedReply("other", DATA)), 1),
             new StoreOperation.ReadForBatch("t/a", 5, List.of("key")),
             new StoreOperation.Delete("t/a"),
             new StoreOperation.Restore(List.of(new Item("t/a", "", DATA, 0))),

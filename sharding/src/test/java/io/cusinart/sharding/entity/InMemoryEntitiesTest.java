@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.util.concurrent.CompletableFuture;
-import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
@@ -23,11 +21,13 @@ import io.cusinart.sharding.entity.TextRegister.SavingQuery;
 import io.cusinart.sharding.entity.TextRegister.Throw;
 import io.cusinart.sharding.entity.TextRegister.Transform;
 import io.cusinart.sharding.entity.TextRegister.Write;
+import io.cusinart.testkit.services.SimulatedCluster;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Props;
@@ -207,7 +207,7 @@ final class InMemoryEntitiesTest {
                             7,
                             number,
                             node.objects().encode(new Append("" + number)),
-List.of(),
+                            List.of(),
                             replyTo),
                     TIMEOUT))
             .toList();
@@ -222,7 +222,11 @@ List.of(),
     var system = ActorAccess.of(node).actors();
     var definition =
         new EntityDefinition<>(
-            "batch", TextRegister.EMPTY, Migration.NONE, new SimulatedCluster(1, 1).node(1).services(), new SlowCommands(node.scheduler()));
+            "batch",
+            TextRegister.EMPTY,
+            Migration.NONE,
+            new SimulatedCluster(1, 1).node(1).services(),
+            new SlowCommands(node.scheduler()));
     var entity =
         new EntityRegion(
             system,

@@ -2,12 +2,12 @@ package io.cusinart.files.internal.copy;
 
 import static java.util.stream.Collectors.toSet;
 
-import io.cusinart.files.internal.text.NeighbourSource;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.files.OutputFile;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.files.ObjectInfo;
 import io.cusinart.files.ObjectStore;
+import io.cusinart.files.internal.text.NeighbourSource;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

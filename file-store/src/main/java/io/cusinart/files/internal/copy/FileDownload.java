@@ -3,7 +3,6 @@ package io.cusinart.files.internal.copy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import java.util.function.Function;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.internal.files.OutputFile;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
@@ -37,7 +37,12 @@ import java.util.regex.Pattern;
  * @param file an absolute path. A symbolic link would be replaced, so {@link DownloadTargets}
  *     follows it first
  */
-record FileDownload(ObjectStore store, Function<Split, InputStream> opener, String bucket, ObjectInfo object, Path file)
+record FileDownload(
+    ObjectStore store,
+    Function<Split, InputStream> opener,
+    String bucket,
+    ObjectInfo object,
+    Path file)
     implements Transfer {
 
   /** A partial file is forced to disk at each multiple of this size, before it grows beyond it. */
@@ -72,7 +77,11 @@ record FileDownload(ObjectStore store, Function<Split, InputStream> opener, Stri
 
   Path partialFile() {
     return file.resolveSibling(
-".cusinart-" + hash(String.valueOf(file.getFileName())) + "-" + hash(object.etag()) + ".part");
+        ".cusinart-"
+            + hash(String.valueOf(file.getFileName()))
+            + "-"
+            + hash(object.etag())
+            + ".part");
   }
 
   private static String hash(String text) {

@@ -1,22 +1,22 @@
 package io.cusinart.files.internal.copy;
 
-import java.util.List;
-import java.util.Set;
-import java.util.LinkedHashMap;
-import java.io.ByteArrayOutputStream;
-import io.cusinart.files.internal.objects.BatchWrite;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.files.ObjectContent;
 import io.cusinart.files.ObjectInfo;
+import io.cusinart.files.internal.objects.BatchWrite;
 import io.cusinart.files.internal.objects.ClusterObjectStore;
 import io.cusinart.files.internal.objects.ResumableUpload;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**

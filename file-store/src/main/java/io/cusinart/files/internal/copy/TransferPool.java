@@ -1,12 +1,11 @@
 package io.cusinart.files.internal.copy;
 
-import java.util.Collections;
-import java.util.LinkedHashSet;
-import java.util.stream.Gatherers;
 import io.cusinart.api.RuntimeFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
@@ -19,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 
 /**
  * Runs the transfers of one copy concurrently. A problem of one file does not stop the others, but

@@ -1,12 +1,12 @@
 package io.cusinart.files.internal.objects;
 
-import java.time.Duration;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.files.internal.directory.ChunkId;
 import io.cusinart.files.internal.directory.DirectoryCommand.Commit;
 import io.cusinart.files.internal.directory.ObjectNames;
 import io.cusinart.files.internal.directory.RefusedException;
 import io.cusinart.files.internal.directory.WriteCondition;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;

@@ -2,7 +2,6 @@ package io.cusinart.sharding.internal.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.function.Predicate;
 import io.cusinart.core.internal.objects.ImmutabilityCache;
 import io.cusinart.core.internal.objects.ObjectLayout;
 import io.cusinart.core.internal.objects.ObjectLayout.Fixed;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
