@@ -175,10 +175,9 @@ final class ServiceCommands implements Admin {
         ServiceReply.failed(new RuntimeFailure.Unavailable(why, RETRY_DELAY)));
   }
 
-  private String unknownService(String name) {
-    String others = names().collect(Collectors.joining(", "));
-    return "this node has no service [%s]%s; one that has just started may get it in a few seconds, `cusinart status` shows the others"
-        .formatted(JsonLimit.clip(name), others.isEmpty() ? " and no other" : " but " + others);
+  private static String unknownService(String name) {
+    return "this node has no service [%s]; one that has just started may get it in a few seconds, and an optional service needs `--service NAME` when the node starts"
+        .formatted(JsonLimit.clip(name));
   }
 
   private static ServiceReply reply(ServiceCommand command, String json, boolean changes) {

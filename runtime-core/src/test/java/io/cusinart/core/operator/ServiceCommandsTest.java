@@ -106,18 +106,19 @@ final class ServiceCommandsTest {
   }
 
   @Test
-  void missingServiceIsReportedWithThoseThatAreThere() {
+  void missingServiceIsReportedWithoutTheOthers() {
     Port port = openPort(NodeSettings.defaults());
     OperatorClient client = closeAfterTest(port.client(NodeSettings.defaults()));
 
     assertThatThrownBy(() -> client.query("things", "get", "{}", TIMEOUT))
         .isInstanceOf(RuntimeFailure.Unavailable.class)
-        .hasMessageContaining("has no service [things] and no other");
+        .hasMessageContaining("has no service [things];");
     Registration _ = port.admin().register("shards", replying("1"));
     Registration _ = port.admin().register("kvs", replying("1"));
     assertThatThrownBy(() -> client.change("things", "set", "{}", TIMEOUT))
         .isInstanceOf(RuntimeFailure.Unavailable.class)
-        .hasMessageContaining("has no service [things] but kvs, shards;");
+        .hasMessageContaining("has no service [things];")
+        .hasMessageNotContaining("shards");
     assertThat(client.services()).isEqualTo("[\"kvs\",\"shards\"]");
   }
 
