@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchExecution<S extends Entity<S, C, R>, C, R> {
 
-  /** No command starts after this time, so that slow ones neither time out together nor starve. */
+  /** The longest time for which commands start, so that slow ones do not time out together. */
   static final Duration TIME_SLICE = Duration.ofMillis(50);
 
   /** A smaller state is cheap to encode, so each command's result is checked and read back. */
@@ -77,6 +77,7 @@ final class BatchExecution<S extends Entity<S, C, R>, C, R> {
 
   private long replyBytes;
   private long startNanos;
+  private long sliceNanos;
 
   BatchExecution(
       EntityDefinition<S, C, R> definition,
@@ -91,8 +92,9 @@ final class BatchExecution<S extends Entity<S, C, R>, C, R> {
     this.site = site;
   }
 
-  /** Runs at least one command, and returns the results of those that have run. */
-  List<Result<R>> execute() {
+  /** Runs at least one command, and starts others during the time slice. Returns their results. */
+  List<Result<R>> execute(Duration timeSlice) {
+    sliceNanos = timeSlice.toNanos();
     startNanos = definition.clock().nanoTime();
     boolean singly = false;
     while (canContinue()) {
@@ -121,7 +123,7 @@ final class BatchExecution<S extends Entity<S, C, R>, C, R> {
         || (steps.size() < inputs.size()
             && replyBytes < EntityHost.MAX_MESSAGE_BYTES
             && !(site == Site.LEADER && steps.getLast().result() instanceof Failed)
-            && definition.clock().nanoTime() - startNanos < TIME_SLICE.toNanos());
+            && definition.clock().nanoTime() - startNanos < sliceNanos);
   }
 
   /** Answers the next command if its idempotency key has a reply. */

@@ -75,7 +75,7 @@ final class EntityHost {
     BatchExecution<?, ?, ?> execution =
         prepare(hosted.definition(), hosted.fingerprint(), batch, state, receipts);
     var replies = new ArrayList<byte[]>();
-    for (Result<?> each : execution.execute()) {
+    for (Result<?> each : execution.execute(BatchExecution.TIME_SLICE)) {
       if (each instanceof Encoded<?>(byte[] reply)) {
         replies.add(reply);
       } else if (each instanceof Failed<?>(Throwable cause)) {

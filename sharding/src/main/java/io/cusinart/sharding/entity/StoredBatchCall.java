@@ -19,6 +19,7 @@ import io.cusinart.sharding.entity.StoreReply.Refused;
 import io.cusinart.sharding.entity.StoreReply.Replied;
 import io.cusinart.sharding.entity.StoreReply.Saved;
 import io.cusinart.sharding.entity.StoreReply.State;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -127,23 +128,30 @@ final class StoredBatchCall<S extends Entity<S, C, R>, C, R> {
 
   private CompletionStage<Void> execute(State stored, List<Input<C>> inputs) {
     var execution = new BatchExecution<>(definition, key, stored, inputs, Site.CALLER);
+    long startNanos = definition.clock().nanoTime();
     List<Result<R>> results = executeBeforeTimeout(execution);
     int unaffected = Math.min(results.size(), execution.countResultsBeforeChange());
     answer(results.subList(0, unaffected));
     if (unaffected == results.size()) {
       return ENDED;
     }
+    // All other time of this attempt is spent on the state's encoding and on the round trip.
+    long commandNanos =
+        Math.min(definition.clock().nanoTime() - startNanos, callAt(0).timeSlice().toNanos());
     return type.catalog()
         .execute(execution.toCommit(new byte[0], type.keyRetention()))
         .handle((reply, failure) -> {
           switch (reply) {
             case null -> fail(results.size(), failure);
             case Saved _, Replied _ -> answer(results);
-            case State newer when unaffected == 0 && canRepeatWithoutRead(inputs) -> {
-              return execute(newer, inputs);
-            }
             case Refused _ -> sendAlone(results.size());
-            case State _, Conflict _ -> {}
+            case State _, Conflict _ -> {
+              long totalNanos = definition.clock().nanoTime() - startNanos;
+              shortenBatches(Duration.ofNanos(totalNanos - commandNanos));
+              if (reply instanceof State newer && unaffected == 0 && canRepeatWithoutRead(inputs)) {
+                return execute(newer, inputs);
+              }
+            }
           }
           return ENDED;
         })
@@ -160,9 +168,14 @@ final class StoredBatchCall<S extends Entity<S, C, R>, C, R> {
           }
         };
     Registration timer = definition.clock().after(batch.getFirst().timeout(), giveUp);
-    List<Result<R>> results = execution.execute();
+    List<Result<R>> results = execution.execute(callAt(0).timeSlice());
     timer.close();
     return ended.compareAndSet(false, true) ? results : List.of();
+  }
+
+  /** A batch that takes much longer than a single command would always lose against those. */
+  private void shortenBatches(Duration overhead) {
+    IntStream.range(0, batch.size()).forEach(i -> callAt(i).limitTimeSlice(overhead.dividedBy(2)));
   }
 
   /** Saving a read keeps a caller that has lost a conflict from losing the next one too. */

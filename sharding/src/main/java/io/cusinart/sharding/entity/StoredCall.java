@@ -12,6 +12,8 @@ import io.cusinart.sharding.entity.StoreReply.Replied;
 import io.cusinart.sharding.entity.StoreReply.Saved;
 import io.cusinart.sharding.entity.StoreReply.State;
 import io.cusinart.sharding.internal.objects.ObjectSnapshot;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +36,7 @@ final class StoredCall<S extends Entity<S, C, R>, C, R> implements EntityRequest
   private final C command;
   private final String idempotencyKey;
   private long deadlineNanos;
+  private Duration timeSlice = BatchExecution.TIME_SLICE;
 
   /** Copies the command at once, because the caller may reuse its objects while the copy waits. */
   StoredCall(StoredType<S, C, R> type, String id, C command, String idempotencyKey) {
@@ -56,6 +59,15 @@ final class StoredCall<S extends Entity<S, C, R>, C, R> implements EntityRequest
 
   String idempotencyKey() {
     return idempotencyKey;
+  }
+
+  /** Returns the time slice of a batch that begins with this command and runs on this node. */
+  Duration timeSlice() {
+    return timeSlice;
+  }
+
+  void limitTimeSlice(Duration limit) {
+    timeSlice = Collections.min(List.of(limit, BatchExecution.TIME_SLICE));
   }
 
   boolean isQuery() {

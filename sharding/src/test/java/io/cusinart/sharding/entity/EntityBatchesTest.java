@@ -3,6 +3,7 @@ package io.cusinart.sharding.entity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.EnumSet;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.TestSeed;
 import io.cusinart.sharding.HashSpace;
@@ -132,7 +133,8 @@ final class EntityBatchesTest {
 
   private static Function<String, CompletableFuture<?>> drawRequest(
       EntityType<Command, List<Integer>> baskets, int item, Random random) {
-    Action action = Action.values()[random.nextInt(Action.OUTGROW.ordinal())];
+    List<Action> actions = List.copyOf(EnumSet.complementOf(EnumSet.of(Action.OUTGROW)));
+    Action action = actions.get(random.nextInt(actions.size()));
     var change = random.nextBoolean() ? add(item) : new Change(action, item);
     String key = "k" + random.nextInt(40);
     int kind = random.nextInt(50);
@@ -221,6 +223,24 @@ final class EntityBatchesTest {
     assertThat(replies.subList(10, 20))
         .allMatch(each -> each.exceptionNow() instanceof RuntimeFailure.Unavailable);
     assertThat(cluster.await(counters.ask("a", () -> {}))).isEqualTo(11);
+  }
+
+  @Test
+  void burstIsNotStarvedByAnotherClientsSingleCommands() {
+    startWorkers(SETTINGS, false, new Basket());
+    var clients = times(2, _ -> addClient(SETTINGS).stored("slow", new Slow(0)));
+    Runnable work = () -> cluster.advance(Duration.ofNanos(200_000));
+
+    var replies = times(200, _ -> clients.getFirst().ask("a", work));
+    sendUntil(replies.getLast(), clients.getLast());
+
+    assertThat(replies).map(cluster::await).isSorted();
+  }
+
+  private static void sendUntil(CompletableFuture<?> end, EntityType<Runnable, Integer> counters) {
+    if (!end.isDone()) {
+      var _ = counters.ask("a", () -> {}).thenRun(() -> sendUntil(end, counters));
+    }
   }
 
   @Test
