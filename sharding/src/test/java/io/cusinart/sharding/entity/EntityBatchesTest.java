@@ -3,7 +3,6 @@ package io.cusinart.sharding.entity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.EnumSet;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.TestSeed;
 import io.cusinart.sharding.HashSpace;
@@ -15,6 +14,7 @@ import io.cusinart.sharding.entity.Basket.Read;
 import io.cusinart.testkit.services.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
