@@ -15,6 +15,7 @@ final class ReadBudget {
 
   private final LongSupplier clock;
   private final boolean limited;
+  private final boolean ignoresPauses;
   private long begunNanos;
   private long spentNanos;
 
@@ -25,6 +26,8 @@ final class ReadBudget {
     this.limited =
         !(KeyedJobs.withoutKeys(inputs) instanceof Collection<?> all
             && all.getClass().getModule().equals(Collection.class.getModule()));
+    // Nor must it end a batch of keys, which pays for its own writes.
+    this.ignoresPauses = !limited && KeyedJobs.isKeyedCollection(inputs);
   }
 
   /** Begins to measure a read. */
@@ -40,7 +43,7 @@ final class ReadBudget {
     long nanos = clock.getAsLong() - begunNanos;
     begunNanos += nanos;
     spentNanos += nanos;
-    return nanos;
+    return ignoresPauses ? 0 : nanos;
   }
 
   boolean isSpent() {

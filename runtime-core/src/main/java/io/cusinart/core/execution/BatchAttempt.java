@@ -39,6 +39,7 @@ final class BatchAttempt {
   private final List<Flaw> flaws = new ArrayList<>();
   private final List<Integer> reused = new ArrayList<>();
   private final @Nullable IndependentElements independent;
+  private final PipelinedBatch pipeline;
   private volatile @Nullable ElementContext running;
   private int flawBytes;
   private int sent;
@@ -60,6 +61,7 @@ final class BatchAttempt {
         IndependenceHeader.isIn(task.originOrNone().headers())
             ? new IndependentElements(attempt, body)
             : null;
+    this.pipeline = new PipelinedBatch(attempt, elements);
     this.sentNanos = attempt.context().clock().getAsLong();
   }
 
@@ -78,7 +80,7 @@ final class BatchAttempt {
   private Reply runWithRecalls() {
     attempt.cursor().setRecallListener(this::sendEarlierResults);
     try {
-      return runAll();
+      return pipeline.run(this::runAll);
     } finally {
       attempt.cursor().setRecallListener(null);
     }
@@ -90,7 +92,7 @@ final class BatchAttempt {
     if (element != null) {
       if (results.count() > 0) {
         attempt.body().flushLines();
-        attempt.tell(
+        pipeline.send(
             new Reply.Partial(task.key(), takeResults(results.count()), new Reply.Timing(0, 0)));
       }
       element.sendProgress();
@@ -130,7 +132,7 @@ final class BatchAttempt {
       sendAll();
       return new Reply.Unusable(task.key(), String.valueOf(damaged.getMessage()));
     }
-    return new Reply.Finished(task.key(), takeResults(results.count()), attempt.timing(), null);
+    return new Reply.Finished(task.key(), takeResults(results.count()), pipeline.timing(), null);
   }
 
   /** Moves to the next input. Returns false if the batch was cancelled. */
@@ -246,7 +248,7 @@ final class BatchAttempt {
   private void send(int count) {
     if (count > 0) {
       attempt.body().flushOutput();
-      attempt.tell(new Reply.Partial(task.key(), takeResults(count), attempt.timing()));
+      pipeline.send(new Reply.Partial(task.key(), takeResults(count), pipeline.timing()));
       sentNanos = attempt.context().clock().getAsLong();
     }
   }

@@ -61,6 +61,7 @@ final class TaskAttempt implements Runnable, TaskContext, QueuedAttempt, Calling
   private @Nullable BatchCursor cursor;
   private List<Process> processes = List.of();
   private volatile @Nullable BodySlot slot;
+  volatile @Nullable PipelinedBatch pipeline;
 
   TaskAttempt(
       Request.RunTask task, ReplySender replies, AttemptContext context, EndListener listener) {
@@ -185,7 +186,8 @@ final class TaskAttempt implements Runnable, TaskContext, QueuedAttempt, Calling
    */
   boolean recall() {
     boolean queued = endIfQueued(new Reply.Recalled(task.key(), 0));
-    if (!queued) {
+    PipelinedBatch batch = pipeline;
+    if (!queued && (batch == null || !batch.deferRecall())) {
       cursor().truncate(kept -> tell(new Reply.Recalled(task.key(), kept)));
     }
     return queued;

@@ -4,6 +4,8 @@ import io.cusinart.core.internal.placement.CrashEvidence;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tasks of one job, which share a flow in the submitter's queue. The time for which they are
@@ -38,6 +40,7 @@ public final class TaskGroup {
   private final AtomicLong unreadBytes = new AtomicLong();
   private final AtomicBoolean stalled = new AtomicBoolean();
   private final AtomicInteger unsent = new AtomicInteger();
+  private final AtomicReference<@Nullable Runnable> onSent = new AtomicReference<>();
   private volatile long storedBytes;
   private volatile boolean dispatched;
   private volatile boolean hasResult;
@@ -55,6 +58,24 @@ public final class TaskGroup {
   /** Changes the number of held tasks that have never been sent. */
   void addUnsent(int change) {
     unsent.addAndGet(change);
+    if (change < 0 && onSent.get() != null) {
+      Runnable action = onSent.getAndSet(null);
+      if (action != null) {
+        action.run();
+      }
+    }
+  }
+
+  /**
+   * Tests if fewer tasks than this are held and have never been sent. If not, {@code wake} is run
+   * once when that may have changed; it must not block.
+   */
+  public boolean hasFewerUnsent(int limit, Runnable wake) {
+    if (unsent.get() < limit) {
+      return true;
+    }
+    onSent.set(wake);
+    return unsent.get() < limit;
   }
 
   boolean hasUnsentTasks() {

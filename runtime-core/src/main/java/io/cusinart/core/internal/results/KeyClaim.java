@@ -1,5 +1,7 @@
 package io.cusinart.core.internal.results;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
@@ -10,11 +12,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** The claim of one attempt for a key, and its wait for other holders. Used by one thread. */
+/** The claim of one attempt for a key, and its wait for other holders. Used by one thread at a time. */
 final class KeyClaim {
 
   /** Interval at which a waiting attempt checks that the holder's node is still a member. */
@@ -36,20 +40,78 @@ final class KeyClaim {
   private final Claimant self;
 
   /** The latest request, unless it is known that this attempt has no claim. */
-  private @Nullable CompletionStage<?> request;
+  private @Nullable CompletionStage<ResultClaims.KeyState> request;
 
-  KeyClaim(ResultClaims store, Membership membership, TaskContext task, String key) {
+  /** A request of {@link #send} whose answer was not read yet. */
+  private @Nullable CompletableFuture<ResultClaims.KeyState> unread;
+
+  private volatile boolean released;
+  private volatile boolean waited;
+
+  /**
+   * Creates a claim that is not sent yet.
+   *
+   * @param task the claimant's task, or another element of its batch
+   */
+  KeyClaim(ResultClaims store, Membership membership, TaskContext task, String key, Claimant self) {
     this.store = store;
     this.membership = membership;
     this.task = task;
     this.key = key;
+    this.self = self;
+  }
+
+  /** Returns the claimant of the calling thread's task. */
+  static Claimant claimantOf(Membership membership, TaskContext task) {
     CallingBody body = BodyThreads.caller();
-    this.self =
-        new Claimant(
-            membership.now().self().incarnation(),
-            task.id().toString(),
-            task.attempt(),
-            body == null ? 0 : body.depth());
+    return new Claimant(
+        membership.now().self().incarnation(),
+        task.id().toString(),
+        task.attempt(),
+        body == null ? 0 : body.depth());
+  }
+
+  /** Sends the first request of {@link #acquire} in advance. Does not block. */
+  void send() {
+    unread = store.claim(key, self, null, lease()).thenCompose(this::replace).toCompletableFuture();
+    request = unread;
+  }
+
+  private CompletionStage<ResultClaims.KeyState> replace(ResultClaims.KeyState state) {
+    Claimant holder = state.holder();
+    // After a release, the holder may be the attempt to which the task has moved.
+    return holder != null && !released && !self.equals(holder) && mayReplace(holder)
+        ? store.claim(key, self, holder, lease())
+        : CompletableFuture.completedStage(state);
+  }
+
+  private boolean mayReplace(Claimant holder) {
+    return self.withAttempt(task.attempt()).supersedes(holder)
+        || (store.hasDeparted(holder.node()) && isAbsent(holder));
+  }
+
+  private boolean isAbsent(Claimant holder) {
+    MembershipView view = membership.now();
+    return view.joined() && view.member(holder.node()).isEmpty();
+  }
+
+  /** Runs an action when the request of {@link #send} has ended. */
+  void whenAnswered(Runnable action) {
+    var _ = requireNonNull(unread).whenComplete((_, _) -> action.run());
+  }
+
+  /** Tests if the request of {@link #send} has found the key claimed by another attempt. */
+  boolean hasFoundHolder() {
+    if (unread == null || unread.state() != Future.State.SUCCESS) {
+      return false;
+    }
+    Claimant holder = unread.resultNow().holder();
+    return holder != null && !self.equals(holder);
+  }
+
+  /** Tests if {@link #acquire} has begun to wait for another holder. Thread-safe. */
+  boolean hasWaited() {
+    return waited;
   }
 
   /** Returns the stored result, or empty when this attempt is to compute it. Blocks. */
@@ -67,7 +129,7 @@ final class KeyClaim {
       }
       // The holder may need the slot for its nested tasks.
       Next next =
-          self.supersedes(holder)
+          mayReplace(holder)
               ? Next.REPLACE_HOLDER
               : KeyedComputation.withoutSlot(() -> await(holder));
       if (next == Next.RUN_WITHOUT_CLAIM) {
@@ -86,21 +148,22 @@ final class KeyClaim {
   /** Keeps the slot while the store works, because all queued tasks would start otherwise. */
   private ResultClaims.KeyState claim(@Nullable Claimant replaced) {
     CallingBody body = BodyThreads.caller();
-    var released = new AtomicBoolean();
+    var slotReleased = new AtomicBoolean();
     try {
       return KeyedComputation.withRetries(
           task,
           () -> store.isStarting(key),
           () -> {
-            if (body != null && store.lacksQuorum(key) && !released.getAndSet(true)) {
+            if (body != null && store.lacksQuorum(key) && !slotReleased.getAndSet(true)) {
               body.releaseSlot();
             }
-            var sent = store.claim(key, self, replaced, lease());
+            var sent = unread != null ? unread : store.claim(key, self, replaced, lease());
+            unread = null;
             request = sent;
             return sent;
           });
     } finally {
-      if (body != null && released.get()) {
+      if (body != null && slotReleased.get()) {
         body.reclaimSlot();
       }
     }
@@ -117,11 +180,12 @@ final class KeyClaim {
   private Next await(Claimant holder) {
     Duration reserve = remaining().dividedBy(2);
     boolean wasAbsent = false;
+    waited = true;
     while (!task.cancelled()) {
       // A new worker may be missing from this node's view for a moment, so it is checked twice.
-      MembershipView view = membership.now();
-      boolean absent = view.joined() && view.member(holder.node()).isEmpty();
+      boolean absent = isAbsent(holder);
       if (absent && wasAbsent) {
+        store.recordDeparture(holder.node());
         return Next.REPLACE_HOLDER;
       }
       if (self.mayBlock(holder) && remaining().compareTo(reserve) < 0) {
@@ -143,9 +207,14 @@ final class KeyClaim {
 
   /** Gives up the claim, if this attempt may have it. Does not block. */
   void release() {
+    released = true;
     if (request != null) {
       // The release must not overtake a request that a cancelled attempt no longer waits for.
-      var _ = request.whenComplete((_, _) -> store.release(key, self, lease()));
+      var _ = request.whenComplete((state, _) -> {
+        if (state == null || self.equals(state.holder())) {
+          store.release(key, self, lease());
+        }
+      });
     }
   }
 }

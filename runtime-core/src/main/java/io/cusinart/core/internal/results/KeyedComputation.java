@@ -1,21 +1,18 @@
 package io.cusinart.core.internal.results;
 
-import com.typesafe.config.Config;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.DistributedComputation;
-import io.cusinart.api.ResultStore;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.execution.PipelinedBatch;
 import io.cusinart.core.execution.ReusedResult;
 import io.cusinart.core.internal.exit.ExitTrap;
 import io.cusinart.core.serialization.DelegatingComputation;
-import io.cusinart.core.services.KernelServices;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
@@ -34,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeyedComputation<I>(DistributedComputation<I, ?> body)
     implements DistributedComputation<KeyedInput<I>, Object>, DelegatingComputation {
-
-  private static final String TIME_TO_LIVE = "cusinart.results.time-to-live";
-  private static final Duration DEFAULT_TIME_TO_LIVE = Duration.ofDays(1);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
@@ -57,40 +51,29 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
 
   @Override
   public Object execute(KeyedInput<I> keyed, TaskContext task) throws Exception {
-    ResultStore store;
-    KernelServices node;
+    ResultCalls calls;
     try {
-      store = task.service(ResultStore.class);
-      node = task.service(KernelServices.class);
+      calls =
+          PipelinedBatch.of(task)
+              .map(batch -> KeyBatch.open(batch, task, keyed.key()))
+              .orElseGet(() -> KeyedResult.open(task, keyed.key()));
     } catch (RuntimeFailure failed) {
       return StoreFailure.of(keyed.key(), false, failed);
     }
-    Optional<KeyClaim> claim =
-        store instanceof ResultClaims claims
-            ? Optional.of(new KeyClaim(claims, node.membership(), task, keyed.key()))
-            : Optional.empty();
     try {
-      return findOrCompute(keyed, task, store, node, claim);
+      return findOrCompute(keyed, task, calls);
     } finally {
-      claim.ifPresent(KeyClaim::release);
+      calls.release();
     }
   }
 
   @SuppressWarnings("NullAway") // The result is null only if the body's was.
-  private Object findOrCompute(
-      KeyedInput<I> keyed,
-      TaskContext task,
-      ResultStore store,
-      KernelServices node,
-      Optional<KeyClaim> claim)
+  private Object findOrCompute(KeyedInput<I> keyed, TaskContext task, ResultCalls calls)
       throws Exception {
     try {
-      Optional<byte[]> stored =
-          claim.isPresent()
-              ? claim.get().acquire()
-              : withRetries(task, () -> false, () -> store.find(keyed.key()));
+      Optional<ReusedResult> stored = calls.findOrClaim();
       if (stored.isPresent()) {
-        return decode(node, keyed.key(), stored.get());
+        return stored.get();
       }
     } catch (RuntimeFailure failed) {
       return StoreFailure.of(keyed.key(), false, failed);
@@ -106,21 +89,10 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
     }
     BodyThreads.requireFinished();
     try {
-      byte[] own = node.objects().encode(result);
-      byte[] winner = putIfAbsent(keyed.key(), own, task, store, node);
-      claim.ifPresent(KeyClaim::onStored);
-      return Arrays.equals(own, winner) ? result : decode(node, keyed.key(), winner);
+      return calls.store(result);
     } catch (RuntimeFailure failed) {
       return StoreFailure.of(keyed.key(), true, failed);
     }
-  }
-
-  private static byte[] putIfAbsent(
-      String key, byte[] result, TaskContext task, ResultStore store, KernelServices node) {
-    Duration timeToLive = timeToLive(node.config());
-    // Other tasks claim their keys meanwhile, so that a job does not wait for two writes per input.
-    return withoutSlot(
-        () -> withRetries(task, () -> false, () -> store.putIfAbsent(key, result, timeToLive)));
   }
 
   /** Runs the body, whose nested tasks inherit its key. */
@@ -131,20 +103,6 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
       return body.execute(keyed.input(), task);
     } finally {
       caller.ifPresent(each -> each.setResultKey(null));
-    }
-  }
-
-  private static Duration timeToLive(Config config) {
-    return config.hasPath(TIME_TO_LIVE) ? config.getDuration(TIME_TO_LIVE) : DEFAULT_TIME_TO_LIVE;
-  }
-
-  private static ReusedResult decode(KernelServices node, String key, byte[] stored) {
-    try {
-      return new ReusedResult(node.objects().decode(stored));
-    } catch (RuntimeFailure.Invalid unreadable) {
-      throw new RuntimeFailure.Invalid(
-          "its stored result cannot be read (%s); if the result's class has changed, use another key than [%s], or run `cusinart results delete`"
-              .formatted(unreadable.getMessage(), key));
     }
   }
 

@@ -47,6 +47,11 @@ public final class KeyedJobs {
     return inputs instanceof KeyedCollection<?> view ? view.source : inputs;
   }
 
+  /** Tests if the inputs are a view of {@link #withKeys} of a collection. */
+  public static boolean isKeyedCollection(Iterable<?> inputs) {
+    return inputs instanceof KeyedCollection<?>;
+  }
+
   private static final class KeyedCollection<I> extends AbstractCollection<KeyedInput<I>> {
     private final Collection<?> source;
     private final Iterable<KeyedInput<I>> keyed;

@@ -42,6 +42,14 @@ public interface ResultClaims {
     return false;
   }
 
+  /** Records that a holder's node has left, so that nobody here waits for its other claims. */
+  default void recordDeparture(long node) {}
+
+  /** Tests if the departure of the node with this incarnation was recorded recently. */
+  default boolean hasDeparted(long node) {
+    return false;
+  }
+
   /** Completes with true when this claim may have ended, or with false after {@code wait}. */
   CompletionStage<Boolean> awaitEnd(String key, Claimant holder, Duration wait);
 

@@ -47,7 +47,7 @@ final class ClaimTable {
     }
 
     byte[] encode() {
-      return CLAIM.encode(this).bytes();
+      return CLAIM.encodeUnchecked(this);
     }
   }
 

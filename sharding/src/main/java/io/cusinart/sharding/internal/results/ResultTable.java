@@ -68,7 +68,7 @@ final class ResultTable implements ReplicatedStateMachine {
     }
 
     byte[] encode() {
-      return PUT.encode(this).bytes();
+      return PUT.encodeUnchecked(this);
     }
   }
 
@@ -146,7 +146,7 @@ final class ResultTable implements ReplicatedStateMachine {
     }
     return claims
         .apply(claim, timeMillis)
-        .map(holder -> HOLDER.encode(holder).bytes())
+        .map(HOLDER::encodeUnchecked)
         .map(holder -> ByteBuffer.allocate(1 + holder.length).put(CLAIMED).put(holder).array())
         .orElse(found);
   }
