@@ -77,7 +77,9 @@ public final class PipelinedBatch {
     return attempt.cursor().isAtLast();
   }
 
-  /** Decodes further copies of the inputs behind the running element, as far as they can be read. */
+  /**
+   * Decodes further copies of the inputs behind the running element, as far as they can be read.
+   */
   public List<Element> readAhead() {
     var ahead = new ArrayList<Element>();
     int running = position();

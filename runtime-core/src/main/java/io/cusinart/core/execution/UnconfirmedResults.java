@@ -90,7 +90,7 @@ final class UnconfirmedResults {
         (_, _) -> {
           var replacements = new TreeMap<Integer, Supplier<Object>>();
           awaited.forEach((position, verdict) ->
-              verdict.join().ifPresent(each -> replacements.put(position, each)));
+              verdict.resultNow().ifPresent(each -> replacements.put(position, each)));
           return replacements.isEmpty() ? List.of(results) : replace(results, replacements);
         });
   }

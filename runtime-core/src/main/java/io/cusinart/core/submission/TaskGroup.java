@@ -41,6 +41,7 @@ public final class TaskGroup {
   private final AtomicBoolean stalled = new AtomicBoolean();
   private final AtomicInteger unsent = new AtomicInteger();
   private final AtomicReference<@Nullable Runnable> onSent = new AtomicReference<>();
+  private volatile long latestResultBytes;
   private volatile long storedBytes;
   private volatile boolean dispatched;
   private volatile boolean hasResult;
@@ -112,6 +113,7 @@ public final class TaskGroup {
   }
 
   void recordReceived(int results, long bytes) {
+    latestResultBytes = bytes / results;
     if (kind == Kind.MAP_ALL) {
       receivedBytes.addAndGet(bytes);
       largestResultBytes.accumulateAndGet(bytes / results, Math::max);
@@ -126,6 +128,11 @@ public final class TaskGroup {
   /** Returns the encoded size of the largest result of a {@code mapAll}; batches count by mean. */
   public long largestResultBytes() {
     return largestResultBytes.get();
+  }
+
+  /** Returns the mean encoded size of the results in the latest reply, or 0. */
+  public long latestResultBytes() {
+    return latestResultBytes;
   }
 
   /** Records the size of a result that stays on its worker. */

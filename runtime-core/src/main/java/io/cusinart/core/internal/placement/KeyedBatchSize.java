@@ -13,6 +13,7 @@ public final class KeyedBatchSize {
   private static final int MAX_ELEMENTS = 256;
 
   private static final Duration TARGET_RUN = Duration.ofMillis(50);
+  private static final long TARGET_RESULT_BYTES = 512 * 1_024;
   private static final int GROWTH_FACTOR = 8;
 
   /** The measured time of a single task includes the store's, which is seldom this long. */
@@ -40,15 +41,19 @@ public final class KeyedBatchSize {
    * Returns how many elements the next batch may have.
    *
    * @param elementNanos predicted run time of an element; 0 if unknown
+   * @param resultBytes expected size of its result; 0 if unknown
    * @param capacity number of elements that may be in flight
    * @param processors number of processors of all workers, at least 1
    */
-  public int limit(long elementNanos, long capacity, int processors) {
+  public int limit(long elementNanos, long resultBytes, long capacity, int processors) {
     if (elementNanos <= 0) {
       return 1;
     }
     long share = capacity / ((long) BATCHES_PER_PROCESSOR * Math.min(processors, MAX_PROCESSORS));
-    return Math.clamp(Math.min(TARGET_RUN.toNanos() / elementNanos, share), 1, currentLimit);
+    long fitting =
+        Math.min(
+            TARGET_RUN.toNanos() / elementNanos, TARGET_RESULT_BYTES / Math.max(1, resultBytes));
+    return Math.clamp(Math.min(fitting, share), 1, currentLimit);
   }
 
   /** Records that a batch reached its limit, so that the next one may be larger. */

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The claims that a batch makes for its elements before they start.
  *
- * <p>The batch keeps them, and makes recalls wait, only while it has a fast {@link BatchPace}. Behind a slow
- * element they would hold up other tasks, for which that element may even be waiting. If the batch
- * is not recalled then, its next element claims the remaining keys again. Thread-safe.
+ * <p>The batch keeps them, and makes recalls wait, only while it has a fast {@link BatchPace}.
+ * Behind a slow element they would hold up other tasks, for which that element may even be waiting.
+ * If the batch is not recalled then, its next element claims the remaining keys again. Thread-safe.
  */
 final class EarlyClaims implements Registration {
 

@@ -18,7 +18,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** The claim of one attempt for a key, and its wait for other holders. Used by one thread at a time. */
+/**
+ * The claim of one attempt for a key, and its wait for other holders. Used by one thread at a time.
+ */
 final class KeyClaim {
 
   /** Interval at which a waiting attempt checks that the holder's node is still a member. */
@@ -210,11 +212,12 @@ final class KeyClaim {
     released = true;
     if (request != null) {
       // The release must not overtake a request that a cancelled attempt no longer waits for.
-      var _ = request.whenComplete((state, _) -> {
-        if (state == null || self.equals(state.holder())) {
-          store.release(key, self, lease());
-        }
-      });
+      var _ =
+          request.whenComplete((state, _) -> {
+            if (state == null || self.equals(state.holder())) {
+              store.release(key, self, lease());
+            }
+          });
     }
   }
 }

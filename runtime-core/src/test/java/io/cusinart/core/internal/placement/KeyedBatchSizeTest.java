@@ -17,22 +17,23 @@ final class KeyedBatchSizeTest {
   @Test
   void sizeGrowsWithFullBatchesAndBeginsAgainAfterASlowRead() {
     for (int expected : new int[] {1, 8, 64, 256, 256}) {
-      assertThat(size.limit(1, CAPACITY, 6)).isEqualTo(expected);
+      assertThat(size.limit(1, 0, CAPACITY, 6)).isEqualTo(expected);
       size.recordFullBatch();
     }
     size.recordSlowRead();
-    assertThat(size.limit(1, CAPACITY, 6)).isEqualTo(1);
+    assertThat(size.limit(1, 0, CAPACITY, 6)).isEqualTo(1);
   }
 
   @Test
-  void unknownAndSlowInputsAndThoseOfASmallDemandTravelAlone() {
+  void inputsTravelAloneIfTheyAreUnknownOrSlowOrHaveLargeResultsOrLittleDemand() {
     size.recordFullBatch();
     size.recordFullBatch();
 
-    assertThat(size.limit(5 * MILLI, CAPACITY, 6)).isEqualTo(10);
-    assertThat(size.limit(0, CAPACITY, 6)).isEqualTo(1);
-    assertThat(size.limit(30 * MILLI, CAPACITY, 6)).isEqualTo(1);
-    assertThat(size.limit(1, 8, 6)).isEqualTo(1);
+    assertThat(size.limit(5 * MILLI, 0, CAPACITY, 6)).isEqualTo(10);
+    assertThat(size.limit(0, 0, CAPACITY, 6)).isEqualTo(1);
+    assertThat(size.limit(30 * MILLI, 0, CAPACITY, 6)).isEqualTo(1);
+    assertThat(size.limit(1, 0, 8, 6)).isEqualTo(1);
+    assertThat(size.limit(1, 1 << 20, CAPACITY, 6)).isEqualTo(1);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.cusinart.sharding.internal.results;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -198,7 +199,8 @@ final class KeyedBatchesTest {
               (key, result) ->
                   next.thenCompose(_ -> put(key, result)).whenComplete((_, _) -> stored.set(true)));
           script.puts.put(
-              input + 2, (key, result) -> put(key, result).whenComplete((_, _) -> next.complete(null)));
+              input + 2,
+              (key, result) -> put(key, result).whenComplete((_, _) -> next.complete(null)));
         };
     DistributedComputation<Integer, Integer> step =
         blocking ? DistributedComputation.blocking(new Step()) : new Step();
@@ -242,9 +244,11 @@ final class KeyedBatchesTest {
     }
 
     int chosen = script.chosen.resultNow();
-    assertThatThrownBy(() -> outcomes.remove(chosen).orThrow()).hasMessageContaining("too large");
-    assertThatThrownBy(() -> outcomes.remove(chosen + 1).orThrow()).hasMessageContaining("thrown");
-    assertThat(outcomes.remove(chosen + 2).orThrow()).isEqualTo(-1);
+    assertThatThrownBy(() -> requireNonNull(outcomes.remove(chosen)).orThrow())
+        .hasMessageContaining("too large");
+    assertThatThrownBy(() -> requireNonNull(outcomes.remove(chosen + 1)).orThrow())
+        .hasMessageContaining("thrown");
+    assertThat(requireNonNull(outcomes.remove(chosen + 2)).orThrow()).isEqualTo(-1);
     assertThat(outcomes.values())
         .hasSize(inputs.size() - 3)
         .allMatch(each -> each.orThrow().equals(each.input()));
@@ -301,9 +305,11 @@ final class KeyedBatchesTest {
 
   @Test
   void eachKeyRunsOnceInConcurrentJobsWithRepeatedKeysInOppositeOrders() {
-    List<Integer> twice = inputs.stream().limit(200).flatMap(each -> List.of(each, each).stream()).toList();
+    List<Integer> twice =
+        inputs.stream().limit(200).flatMap(each -> List.of(each, each).stream()).toList();
 
-    var other = CompletableFuture.supplyAsync(() -> mapAll(twice.reversed()), Thread::startVirtualThread);
+    var other =
+        CompletableFuture.supplyAsync(() -> mapAll(twice.reversed()), Thread::startVirtualThread);
 
     assertThat(mapAll(twice)).isEqualTo(twice);
     assertThat(other.join()).isEqualTo(twice.reversed());
