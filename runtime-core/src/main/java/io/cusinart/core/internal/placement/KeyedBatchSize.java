@@ -13,6 +13,13 @@ public final class KeyedBatchSize {
   private static final int MAX_ELEMENTS = 256;
 
   private static final Duration TARGET_RUN = Duration.ofMillis(50);
+
+  /** Shorter, because blocking inputs that could wait side by side wait in turn in a batch. */
+  private static final Duration BLOCKING_TARGET_RUN = Duration.ofMillis(10);
+
+  /** The elements share one timeout, of which they are to need only this part. */
+  private static final int TIMEOUT_PARTS = 10;
+
   private static final long TARGET_RESULT_BYTES = 512 * 1_024;
   private static final int GROWTH_FACTOR = 8;
 
@@ -22,10 +29,13 @@ public final class KeyedBatchSize {
   private static final int BATCHES_PER_PROCESSOR = 2;
   private static final int MAX_PROCESSORS = 32;
 
+  private final Duration timeout;
   private int currentLimit = 1;
 
-  /** Creates the size of a job that has sent nothing yet. */
-  public KeyedBatchSize() {}
+  /** Creates the size of a job that has sent nothing yet, and whose tasks have this timeout. */
+  public KeyedBatchSize(Duration timeout) {
+    this.timeout = timeout;
+  }
 
   /**
    * Tests if an input may be short enough to share a batch.
@@ -45,14 +55,18 @@ public final class KeyedBatchSize {
    * @param capacity number of elements that may be in flight
    * @param processors number of processors of all workers, at least 1
    */
-  public int limit(long elementNanos, long resultBytes, long capacity, int processors) {
+  public int limit(
+      long elementNanos, boolean blocking, long resultBytes, long capacity, int processors) {
     if (elementNanos <= 0) {
       return 1;
     }
     long share = capacity / ((long) BATCHES_PER_PROCESSOR * Math.min(processors, MAX_PROCESSORS));
-    long fitting =
+    long targetNanos =
         Math.min(
-            TARGET_RUN.toNanos() / elementNanos, TARGET_RESULT_BYTES / Math.max(1, resultBytes));
+            (blocking ? BLOCKING_TARGET_RUN : TARGET_RUN).toNanos(),
+            timeout.toNanos() / TIMEOUT_PARTS);
+    long fitting =
+        Math.min(targetNanos / elementNanos, TARGET_RESULT_BYTES / Math.max(1, resultBytes));
     return Math.clamp(Math.min(fitting, share), 1, currentLimit);
   }
 

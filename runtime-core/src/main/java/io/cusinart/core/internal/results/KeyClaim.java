@@ -120,12 +120,17 @@ final class KeyClaim {
   Optional<byte[]> acquire() {
     Claimant replaced = null;
     while (true) {
+      boolean sentEarlier = unread != null;
       ResultClaims.KeyState state = claim(replaced);
       Claimant holder = state.holder();
       if (self.equals(holder)) {
         return Optional.empty();
       }
       request = null;
+      if (sentEarlier && holder == null && state.result() == null) {
+        // The store had no room for the claim then, perhaps because of the claims of other batches.
+        continue;
+      }
       if (holder == null || isKeyOfAncestor()) {
         return Optional.ofNullable(state.result());
       }

@@ -12,16 +12,16 @@ final class KeyedBatchSizeTest {
   private static final long MILLI = 1_000_000;
   private static final long CAPACITY = 16_384;
 
-  private final KeyedBatchSize size = new KeyedBatchSize();
+  private final KeyedBatchSize size = new KeyedBatchSize(Duration.ofMinutes(5));
 
   @Test
   void sizeGrowsWithFullBatchesAndBeginsAgainAfterASlowRead() {
     for (int expected : new int[] {1, 8, 64, 256, 256}) {
-      assertThat(size.limit(1, 0, CAPACITY, 6)).isEqualTo(expected);
+      assertThat(size.limit(1, false, 0, CAPACITY, 6)).isEqualTo(expected);
       size.recordFullBatch();
     }
     size.recordSlowRead();
-    assertThat(size.limit(1, 0, CAPACITY, 6)).isEqualTo(1);
+    assertThat(size.limit(1, false, 0, CAPACITY, 6)).isEqualTo(1);
   }
 
   @Test
@@ -29,11 +29,21 @@ final class KeyedBatchSizeTest {
     size.recordFullBatch();
     size.recordFullBatch();
 
-    assertThat(size.limit(5 * MILLI, 0, CAPACITY, 6)).isEqualTo(10);
-    assertThat(size.limit(0, 0, CAPACITY, 6)).isEqualTo(1);
-    assertThat(size.limit(30 * MILLI, 0, CAPACITY, 6)).isEqualTo(1);
-    assertThat(size.limit(1, 0, 8, 6)).isEqualTo(1);
-    assertThat(size.limit(1, 1 << 20, CAPACITY, 6)).isEqualTo(1);
+    assertThat(size.limit(5 * MILLI, false, 0, CAPACITY, 6)).isEqualTo(10);
+    assertThat(size.limit(0, false, 0, CAPACITY, 6)).isEqualTo(1);
+    assertThat(size.limit(30 * MILLI, false, 0, CAPACITY, 6)).isEqualTo(1);
+    assertThat(size.limit(1, false, 0, 8, 6)).isEqualTo(1);
+    assertThat(size.limit(1, false, 1 << 20, CAPACITY, 6)).isEqualTo(1);
+  }
+
+  @Test
+  void batchesAreShorterIfTheyBlockOrHaveAShortTimeout() {
+    var impatient = new KeyedBatchSize(Duration.ofMillis(100));
+    size.recordFullBatch();
+    impatient.recordFullBatch();
+
+    assertThat(size.limit(5 * MILLI, true, 0, CAPACITY, 6)).isEqualTo(2);
+    assertThat(impatient.limit(5 * MILLI, false, 0, CAPACITY, 6)).isEqualTo(2);
   }
 
   @Test
