@@ -61,6 +61,7 @@ public final class KvsClient implements AutoCloseable {
   private final @Nullable Consumer<KvsClient> onClose;
 
   private final PendingWrites writes = new PendingWrites();
+  private final BulkWindow bulkWindow = new BulkWindow();
 
   KvsClient(StoreClient store, int maxKeyBytes) {
     this(store, maxKeyBytes, null);
@@ -320,6 +321,14 @@ public final class KvsClient implements AutoCloseable {
 
   StoreClient store() {
     return store;
+  }
+
+  BulkWindow bulkWindow() {
+    return bulkWindow;
+  }
+
+  int maxKeyBytes() {
+    return maxKeyBytes;
   }
 
   int shards() {

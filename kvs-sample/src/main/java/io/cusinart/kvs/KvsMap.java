@@ -1,34 +1,28 @@
 package io.cusinart.kvs;
 
 import static io.cusinart.kvs.BlockingKvsClient.await;
+import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.kvs.store.Bytes;
-import io.cusinart.kvs.store.KeyScan;
 import io.cusinart.kvs.store.Operation;
 import io.cusinart.kvs.store.Operation.Condition;
 import io.cusinart.kvs.store.Operation.Lifetime;
-import io.cusinart.kvs.store.ScanCursor;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
-import java.util.function.Function;
-import java.util.stream.Gatherers;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,14 +31,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Changes of one key are atomic, those by {@code merge} and {@code compute} too. Iterators and
  * streams read the store in parts while it changes, and their entries are immutable. In a cancelled
  * task, the methods end as those of {@link BlockingKvsClient} do.
+ *
+ * <p>The bulk methods of the map and its views write in batches, in any order and not atomically,
+ * so a predicate may not see the earlier removals. Those of the values and entries do not remove a
+ * key that has changed after it was tested.
  */
 public final class KvsMap extends AbstractMap<String, String>
     implements ConcurrentMap<String, String> {
-
-  /** The number of calls that are sent together. All threads share the client's limited queues. */
-  private static final int BATCH_CALLS = 256;
-
-  private static final int BATCH_BYTES = 1 << 20;
 
   private final KvsClient client;
 
@@ -99,40 +92,51 @@ public final class KvsMap extends AbstractMap<String, String>
         entries instanceof SequencedMap
             || entries.entrySet().spliterator().hasCharacteristics(Spliterator.ORDERED);
     var remaining = entries.entrySet().iterator();
-    while (remaining.hasNext()) {
-      putBatch(remaining, ordered);
+    var last = new AtomicReference<Map.@Nullable Entry<? extends String, ? extends String>>();
+    BulkCalls.run(
+        client,
+        calls -> {
+          while (remaining.hasNext()) {
+            var entry = remaining.next();
+            if (ordered && !remaining.hasNext()) {
+              last.set(entry);
+            } else {
+              calls.put(Bytes.of(entry.getKey()), Bytes.of(entry.getValue()));
+            }
+          }
+        });
+    var marker = last.get();
+    if (marker != null) {
+      var _ = update(marker.getKey(), marker.getValue(), Condition.NONE, Lifetime.UNLIMITED);
     }
   }
 
-  /** Sends nothing after an invalid entry, and waits for all earlier ones even then. */
-  private void putBatch(
-      Iterator<? extends Map.Entry<? extends String, ? extends String>> entries,
-      boolean endsInOrder) {
-    var sent = new ArrayList<CompletableFuture<?>>();
-    try {
-      for (long bytes = 0;
-          entries.hasNext() && sent.size() < BATCH_CALLS && bytes < BATCH_BYTES; ) {
-        var entry = entries.next();
-        if (endsInOrder && !entries.hasNext()) {
-          awaitAll(sent);
-        }
-        Bytes value = Bytes.of(entry.getValue());
-        sent.add(client.put(Bytes.of(entry.getKey()), value).toCompletableFuture());
-        bytes += value.length();
-        if (sent.getLast().isCompletedExceptionally()) {
-          break;
-        }
-      }
-    } finally {
-      awaitAll(sent);
-    }
-  }
-
-  /** Waits for calls, and removes them from the list. */
-  private static void awaitAll(List<CompletableFuture<?>> calls) {
-    var all = CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
-    calls.clear();
-    await(all);
+  /**
+   * Replaces values in batches, each one atomically. The function is applied again to a value that
+   * has changed meanwhile. The times to live stay as they are.
+   */
+  @Override
+  public void replaceAll(BiFunction<? super String, ? super String, ? extends String> function) {
+    requireNonNull(function, "function");
+    var conflicts = new ConcurrentLinkedQueue<String>();
+    Runnable resolveConflicts =
+        () -> {
+          for (String each; (each = conflicts.poll()) != null; ) {
+            var _ = computeIfPresent(each, (key, now) -> requireNonNull(function.apply(key, now)));
+          }
+        };
+    var entries = ScanIterator.ofEntries(client, Map::entry);
+    BulkCalls.run(
+        client,
+        calls ->
+            entries.forEachRemaining(entry -> {
+              String key = entry.getKey().toString();
+              KvsValue old = entry.getValue();
+              Bytes value = Bytes.of(function.apply(key, textOf(key, old)));
+              calls.replace(entry.getKey(), old.version(), value, () -> conflicts.add(key));
+              resolveConflicts.run();
+            }));
+    resolveConflicts.run();
   }
 
   private @Nullable String putIf(Condition condition, String key, String value, Lifetime lifetime) {
@@ -201,10 +205,20 @@ public final class KvsMap extends AbstractMap<String, String>
   /** Returns a view whose iterator reads the store in parts. */
   @Override
   public Set<Map.Entry<String, String>> entrySet() {
-    return new ConcurrentView<>(this) {
+    return new ConcurrentView<>(client) {
       @Override
-      public Iterator<Map.Entry<String, String>> iterator() {
-        return new Entries<>(entry -> entry);
+      public ScanIterator<Map.Entry<String, String>> iterator() {
+        return ScanIterator.ofEntries(
+            client, (key, value) -> Map.entry(key.toString(), value.text()));
+      }
+
+      @Override
+      Optional<Lookup> lookupOf(@Nullable Object element) {
+        return element instanceof Map.Entry<?, ?> entry
+                && entry.getKey() instanceof String key
+                && entry.getValue() instanceof String value
+            ? Optional.of(new Lookup(Bytes.of(key), value))
+            : Optional.empty();
       }
     };
   }
@@ -216,15 +230,17 @@ public final class KvsMap extends AbstractMap<String, String>
   }
 
   private Set<String> keyView() {
-    return new ConcurrentView<>(this) {
+    return new ConcurrentView<>(client) {
       @Override
-      public Iterator<String> iterator() {
-        return new Entries<>(Map.Entry::getKey);
+      public ScanIterator<String> iterator() {
+        return ScanIterator.ofKeys(client);
       }
 
       @Override
-      public boolean contains(@Nullable Object key) {
-        return containsKey(key);
+      Optional<Lookup> lookupOf(@Nullable Object element) {
+        return element instanceof String key
+            ? Optional.of(new Lookup(Bytes.of(key), null))
+            : Optional.empty();
       }
     };
   }
@@ -237,8 +253,23 @@ public final class KvsMap extends AbstractMap<String, String>
   private Collection<String> valueView() {
     return new AbstractCollection<>() {
       @Override
-      public Iterator<String> iterator() {
-        return new Entries<>(Map.Entry::getValue);
+      public ScanIterator<String> iterator() {
+        return ScanIterator.ofEntries(client, (_, value) -> value.text());
+      }
+
+      @Override
+      public boolean removeIf(Predicate<? super String> filter) {
+        return iterator().removeIf(filter);
+      }
+
+      @Override
+      public boolean removeAll(Collection<?> values) {
+        return removeIf(values::contains);
+      }
+
+      @Override
+      public boolean retainAll(Collection<?> values) {
+        return removeIf(Predicate.not(values::contains));
       }
 
       @Override
@@ -256,57 +287,5 @@ public final class KvsMap extends AbstractMap<String, String>
         KvsMap.this.clear();
       }
     };
-  }
-
-  private final class Entries<E> implements Iterator<E> {
-    private final Function<Map.Entry<String, String>, E> element;
-    private final ArrayDeque<Map.Entry<String, String>> read = new ArrayDeque<>();
-    private ScanCursor cursor = ScanCursor.START;
-    private boolean ended;
-    private @Nullable String last;
-
-    Entries(Function<Map.Entry<String, String>, E> element) {
-      this.element = element;
-    }
-
-    @Override
-    public boolean hasNext() {
-      while (read.isEmpty() && !ended) {
-        KeyScan.Page page = await(client.scan("", cursor));
-        page.keys().stream()
-            .gather(Gatherers.windowFixed(BATCH_CALLS))
-            .forEachOrdered(this::readValues);
-        cursor = page.next();
-        ended = cursor.isStart();
-      }
-      return !read.isEmpty();
-    }
-
-    private void readValues(List<Bytes> keys) {
-      List<CompletionStage<Optional<KvsValue>>> values = keys.stream().map(client::get).toList();
-      for (int i = 0; i < keys.size(); i++) {
-        String key = keys.get(i).toString();
-        await(values.get(i)).ifPresent(value -> read.add(Map.entry(key, value.text())));
-      }
-    }
-
-    @Override
-    public E next() {
-      if (!hasNext()) {
-        throw new NoSuchElementException();
-      }
-      Map.Entry<String, String> next = read.removeFirst();
-      last = next.getKey();
-      return element.apply(next);
-    }
-
-    @Override
-    public void remove() {
-      if (last == null) {
-        throw new IllegalStateException("no key to remove; call next() first");
-      }
-      var _ = KvsMap.this.remove(last);
-      last = null;
-    }
   }
 }
