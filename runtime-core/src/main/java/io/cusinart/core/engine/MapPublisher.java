@@ -1,6 +1,7 @@
 package io.cusinart.core.engine;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.internal.InputFeed;
 import io.cusinart.core.internal.placement.JobWindow;
 import io.cusinart.core.jobs.JobReporter;
 import java.util.Collections;
@@ -147,6 +148,7 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
     private final SerializedSubscription subscription =
         new SerializedSubscription(this, Runnable::run);
     private final Runnable wake = subscription::scheduleDrain;
+    private final Runnable wakeForInputs = this::scheduleRead;
 
     // The following fields are used only in drain(), which is never run by two threads at once.
     private final Set<BatchInFlight> batchesInFlight = new LinkedHashSet<>();
@@ -280,13 +282,25 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
     }
 
     private boolean mayRead() {
-      if (isStopped() || exhausted || budget.isSpent()) {
+      if (isStopped() || exhausted || budget.isSpent() || awaitsInputs()) {
         return false;
       }
       exhausted = !remaining.hasNext();
       return !exhausted
           && (hasRoom() || hasRoomInLatestWindow())
           && (!batcher.isEmpty() || mayStartBatch());
+    }
+
+    private boolean awaitsInputs() {
+      return inputs instanceof InputFeed<?> feed && !feed.isReady(wakeForInputs);
+    }
+
+    private void scheduleRead() {
+      if (subscriber instanceof BufferingSubscriber<?> buffering) {
+        buffering.resumeWhenEmpty(wake);
+      } else {
+        wake.run();
+      }
     }
 
     private boolean hasRoomInLatestWindow() {

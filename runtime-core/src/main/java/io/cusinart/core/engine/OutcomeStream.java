@@ -10,7 +10,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Flow;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -33,7 +32,7 @@ final class OutcomeStream<T> implements MapPublisher.BufferingSubscriber<T>, Spl
 
   private final Flow.Publisher<T> source;
   private final Runnable onEmpty;
-  private final AtomicReference<@Nullable Runnable> pausedDrain = new AtomicReference<>();
+  private final Queue<Runnable> pausedDrains = new ConcurrentLinkedQueue<>();
   private final Queue<T> buffer = new ConcurrentLinkedQueue<>();
   private final CompletableFuture<Boolean> end = new CompletableFuture<>();
   private volatile CompletableFuture<Boolean> signal = new TaskFuture<>();
@@ -91,7 +90,7 @@ final class OutcomeStream<T> implements MapPublisher.BufferingSubscriber<T>, Spl
       // The signal is replaced before the state is read, so that no change goes unnoticed.
       signal = new TaskFuture<>();
       boolean ended = end.isDone();
-      if (buffer.isEmpty() && !resumeDrain()) {
+      if (buffer.isEmpty() && !resumeDrains()) {
         Stages.join(ended ? end : signal);
         if (ended) {
           return null;
@@ -102,18 +101,22 @@ final class OutcomeStream<T> implements MapPublisher.BufferingSubscriber<T>, Spl
     return next;
   }
 
-  /** Runs the drain that the source has paused. Returns false if there is none. */
-  private boolean resumeDrain() {
-    Runnable drain = pausedDrain.getAndSet(null);
-    if (drain != null) {
-      drain.run();
+  /** Runs the drains that the source has left to this reader. Returns false if there is none. */
+  private boolean resumeDrains() {
+    // A drain may add another one, which must wait until its outcomes have been read.
+    int count = pausedDrains.size();
+    for (int i = 0; i < count; i++) {
+      Runnable drain = pausedDrains.poll();
+      if (drain != null) {
+        drain.run();
+      }
     }
-    return drain != null;
+    return count > 0;
   }
 
   @Override
   public void resumeWhenEmpty(Runnable drain) {
-    pausedDrain.set(drain);
+    pausedDrains.add(drain);
     signal.complete(true);
     if (end.isDone()) {
       cancelJob();
@@ -122,7 +125,7 @@ final class OutcomeStream<T> implements MapPublisher.BufferingSubscriber<T>, Spl
 
   private void cancelJob() {
     requireNonNull(subscription).cancel();
-    resumeDrain();
+    resumeDrains();
   }
 
   @Override
