@@ -135,7 +135,7 @@ public final class ConsumerGroup {
    */
   public LogProcessor process(
       ExecutionEngine engine, DistributedComputation<CommitLogRecord, ?> computation) {
-    var processor = new LogProcessor(this, new PageRun<>(this, engine, computation));
+    var processor = new LogProcessor(this, new RecordTasks<>(this, engine, computation));
     log.logs().add(processor);
     processor.start();
     return processor;

@@ -93,9 +93,12 @@ final class GroupLease {
 
   /** Returns whether the lease is held. Blocks to renew it if it may have run out. */
   boolean confirm() {
-    return client.scheduler().nanoTime() - renewedNanos < CERTAIN_FOR.toNanos()
-        ? isHeld()
-        : change(GroupChange.newBuilder().setLease(true));
+    return isCertain() || change(GroupChange.newBuilder().setLease(true));
+  }
+
+  /** Returns true if the lease is held, and cannot have run out. */
+  boolean isCertain() {
+    return isHeld() && client.scheduler().nanoTime() - renewedNanos < CERTAIN_FOR.toNanos();
   }
 
   private boolean change(GroupChange.Builder change) {

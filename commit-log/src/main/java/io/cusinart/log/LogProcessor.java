@@ -9,7 +9,6 @@ import io.cusinart.log.internal.client.LogCursor;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.cusinart.log.internal.proto.StateProto.Operation;
-import io.cusinart.log.internal.segment.RecordPage;
 import io.cusinart.log.v1.LogProto;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a computation for each record of a log, at least once: it reads a page, runs its records on
+ * Runs a computation for each record of a log, at least once: it reads ahead, runs the records on
  * the cluster, and appends and commits the results in order as they arrive. Thread-safe.
  *
  * <p>Of several processors of one group, one works and the others stand by. It waits while the log
@@ -45,7 +44,8 @@ public final class LogProcessor implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   private final ConsumerGroup group;
-  private final PageRun<?> pages;
+  private final RecordTasks<?> tasks;
+  private final ProcessorWarnings warnings;
   private final LogClient client;
   private final GroupLease lease;
   private final Thread thread;
@@ -61,10 +61,11 @@ public final class LogProcessor implements AutoCloseable {
   private final String producer = UUID.randomUUID().toString();
   private final Map<String, Long> sequences = new HashMap<>();
 
-  LogProcessor(ConsumerGroup group, PageRun<?> pages) {
+  LogProcessor(ConsumerGroup group, RecordTasks<?> tasks) {
     this.group = group;
-    this.pages = pages;
+    this.tasks = tasks;
     this.client = group.log.logs().client();
+    this.warnings = new ProcessorWarnings(group.log.name(), group.name, client.scheduler());
     this.lease = new GroupLease(group);
     this.thread = Thread.ofVirtual().name("log-processor-" + group.name).unstarted(this::run);
   }
@@ -97,28 +98,21 @@ public final class LogProcessor implements AutoCloseable {
     progress.complete(true);
   }
 
-  /** Processes pages for as long as this processor holds the lease. */
+  /** Processes records for as long as this processor holds the lease. */
   private void processFrom(long start) throws InterruptedException {
-    LogCursor cursor = client.cursor(group.log.name(), OptionalLong.of(start));
-    while (!closed && lease.isHeld()) {
-      LogCursor current = cursor;
-      RecordPage page;
-      try {
-        page =
-            retry(
-                () -> Stages.join(current.next(PAGE_RECORDS, LogCursor.MAX_PAGE_BYTES, READ_WAIT)));
-      } catch (LogFailure failed) {
-        cursor = skipExpired(failed, current.offset());
-        continue;
-      }
-      if (page.count() > 0 && !pages.run(RecordConversion.recordsOf(page), new LeasedSink())) {
+    for (long offset = start; !closed && lease.isHeld(); ) {
+      LogCursor cursor = client.cursor(group.log.name(), OptionalLong.of(offset));
+      Optional<LogFailure> unreadable =
+          new ProcessorRun(group, tasks, warnings, new LeasedLogs(cursor), offset).run();
+      if (unreadable.isEmpty()) {
         return;
       }
+      offset = skipExpired(unreadable.get(), cursor.offset());
     }
   }
 
-  /** Continues at the oldest record if retention has passed the group. */
-  private LogCursor skipExpired(LogFailure failed, long offset) throws InterruptedException {
+  /** Returns the offset of the oldest record if retention has passed the group. */
+  private long skipExpired(LogFailure failed, long offset) throws InterruptedException {
     long first =
         failed.code() == Code.OUT_OF_RANGE
             ? retry(() -> Stages.join(client.describe(group.log.name()))).getFirst()
@@ -134,20 +128,37 @@ public final class LogProcessor implements AutoCloseable {
         group.name);
     expired.addAndGet(first - offset);
     commit(first);
-    return client.cursor(group.log.name(), OptionalLong.of(first));
+    return first;
   }
 
-  /** Takes the outputs of a page for as long as this processor holds the lease. */
-  private final class LeasedSink implements PageRun.Sink {
+  /** Reads from a cursor, and takes outputs for as long as this processor holds the lease. */
+  private final class LeasedLogs implements ProcessorRun.Logs {
 
-    @Override
-    public boolean awaitTurn() throws InterruptedException {
-      return retry(lease::confirm);
+    private final LogCursor cursor;
+
+    LeasedLogs(LogCursor cursor) {
+      this.cursor = cursor;
     }
 
-    /** Appends outputs and commits their records. Returns false if the lease is lost. */
     @Override
-    public boolean store(List<Output> outputs) throws InterruptedException {
+    public List<CommitLogRecord> read() throws InterruptedException {
+      return RecordConversion.recordsOf(
+          retry(() -> Stages.join(cursor.next(PAGE_RECORDS, LogCursor.MAX_PAGE_BYTES, READ_WAIT))));
+    }
+
+    @Override
+    public boolean hasLease() {
+      return lease.isCertain();
+    }
+
+    @Override
+    public boolean confirmLease() throws InterruptedException {
+      return !closed && retry(lease::confirm);
+    }
+
+    /** Appends outputs and commits their records, unless the lease is lost. */
+    @Override
+    public void store(List<Output> outputs) throws InterruptedException {
       Output last = outputs.getLast();
       if (lease.isHeld()) {
         appendAll(group.results, outputs.stream().flatMap(each -> each.result().stream()).toList());
@@ -158,7 +169,6 @@ public final class LogProcessor implements AutoCloseable {
       if (last.fatal().isPresent()) {
         throw last.fatal().get();
       }
-      return lease.isHeld();
     }
   }
 

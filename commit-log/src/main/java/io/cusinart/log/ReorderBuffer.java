@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /**
  * Puts the outputs of a processor's records back into the order of their offsets, within a limit in
@@ -31,19 +32,29 @@ final class ReorderBuffer {
   }
 
   private final long maxBytes;
+  private final LongConsumer onDropped;
   private final NavigableMap<Long, Output> outputs = new TreeMap<>();
   private long next;
   private long bytes;
 
-  /** Creates a buffer for the records from an offset on. */
-  ReorderBuffer(long first, long maxBytes) {
+  /**
+   * Creates a buffer for the records from an offset on.
+   *
+   * @param onDropped gets the offset of each output that is dropped
+   */
+  ReorderBuffer(long first, long maxBytes, LongConsumer onDropped) {
     this.next = first;
     this.maxBytes = maxBytes;
+    this.onDropped = onDropped;
   }
 
-  /** Returns true if this record has no output yet, or has lost it. */
-  boolean lacks(long offset) {
-    return offset >= next && !outputs.containsKey(offset);
+  /** Returns the offset of the next output in order. */
+  long next() {
+    return next;
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   /**
@@ -56,21 +67,11 @@ final class ReorderBuffer {
     dropSurplus();
   }
 
-  /** Returns true if this record has an output that will stop the processor. */
-  boolean isFatal(long offset) {
-    Output output = outputs.get(offset);
-    return output != null && output.fatal.isPresent();
-  }
-
-  /** Drops the output of a record, if it has one. */
-  void drop(long offset) {
-    Output dropped = outputs.remove(offset);
-    bytes -= dropped == null ? 0 : dropped.bytes();
-  }
-
   private void dropSurplus() {
     while (isFull() && !hasNext()) {
-      bytes -= outputs.pollLastEntry().getValue().bytes();
+      Output last = outputs.pollLastEntry().getValue();
+      bytes -= last.bytes();
+      onDropped.accept(last.offset);
     }
   }
 

@@ -2,12 +2,12 @@ package io.cusinart.log;
 
 import io.cusinart.api.Delivery;
 import io.cusinart.api.Outcome;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
- * Decides whether a record of one page runs again after an outcome that an outage may have caused.
- * Not thread-safe.
+ * Decides whether a record runs again after an outcome that an outage may have caused. Not
+ * thread-safe.
  */
 final class RepeatPolicy {
 
@@ -15,7 +15,7 @@ final class RepeatPolicy {
 
   private final boolean atMostOnce;
   private final int maxRepeats;
-  private final Map<Long, Integer> repeatsByOffset = new HashMap<>();
+  private final NavigableMap<Long, Integer> repeatsByOffset = new TreeMap<>();
 
   RepeatPolicy(Delivery delivery, int maxRepeats) {
     this.atMostOnce = delivery instanceof Delivery.AtMostOnce;
@@ -31,6 +31,11 @@ final class RepeatPolicy {
           !(atMostOnce && timeout.started()) && countRepeat(offset);
       case Outcome.Cancelled<?> _, Outcome.Rejected<?> _, Outcome.Unknown<?> _ -> true;
     };
+  }
+
+  /** Forgets the records before an offset. */
+  void forgetBefore(long offset) {
+    repeatsByOffset.headMap(offset).clear();
   }
 
   private boolean countRepeat(long offset) {

@@ -1,6 +1,5 @@
 package io.cusinart.log;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.Delivery;
@@ -11,18 +10,16 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.LogRecorder;
 import io.cusinart.core.services.Scheduler;
-import io.cusinart.log.ReorderBuffer.Output;
 import io.cusinart.testkit.services.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Which records a processor runs, repeats and warns of, in simulated time. */
+/** Which records a processor repeats and warns of, in simulated time. */
 @Tag("pure")
 final class ProcessorRulesTest {
 
@@ -33,7 +30,6 @@ final class ProcessorRulesTest {
 
   private final SimulatedCluster cluster = new SimulatedCluster(1, 1);
   private final Scheduler clock = cluster.node(1).services().scheduler();
-  private final ReorderBuffer buffer = new ReorderBuffer(0, 1_000);
   private Set<Long> suspects = Set.of();
   private boolean answers = true;
   private final OutageDetector outages = new OutageDetector(() -> answers, () -> suspects, clock);
@@ -45,41 +41,6 @@ final class ProcessorRulesTest {
   private static Receipt receiptOf(Receipt.End end) {
     var attempt = new Receipt.Attempt(1, NODE, INCARNATION, Duration.ZERO, Duration.ZERO, end);
     return new Receipt(new TaskId(1, 1), List.of(attempt), Duration.ZERO);
-  }
-
-  private List<Long> select(String... keys) {
-    List<CommitLogRecord> page =
-        IntStream.range(0, keys.length)
-            .mapToObj(i -> new CommitLogRecord(i, keys[i].getBytes(UTF_8), null, List.of(), 0))
-            .toList();
-    return KeyOrder.select(page, buffer).stream().map(CommitLogRecord::offset).toList();
-  }
-
-  private void finish(long offset, Optional<RuntimeFailure> fatal) {
-    buffer.add(new Output(offset, Optional.empty(), Optional.empty(), fatal));
-  }
-
-  @Test
-  void firstOpenRecordOfEachKeyRunsWithThoseThatHaveNone() {
-    finish(1, Optional.empty());
-
-    assertThat(select("a", "b", "a", "b", "b", "", "")).containsExactly(0L, 3L, 5L, 6L);
-  }
-
-  @Test
-  void fatalFailureHoldsBackItsKey() {
-    finish(1, Optional.of(new RuntimeFailure.Invalid("bad")));
-
-    assertThat(select("a", "b", "b")).containsExactly(0L);
-  }
-
-  @Test
-  void recordThatRunsAgainIsFollowedByTheLaterOnesOfItsKey() {
-    finish(1, Optional.empty());
-    assertThat(select("a", "a")).containsExactly(0L);
-
-    finish(0, Optional.empty());
-    assertThat(select("a", "a")).containsExactly(1L);
   }
 
   private boolean blamesRecordFor(Throwable thrown) {
@@ -147,6 +108,19 @@ final class ProcessorRulesTest {
         .singleElement()
         .asString()
         .startsWith("Offset 5 of [orders] has held up group [g]");
+  }
+
+  @Test
+  void recordsThatAreRepeatedTogetherAreLoggedOnce() {
+    var warnings = new ProcessorWarnings("orders", "g", clock);
+    for (int repeat = 0; repeat < 12; repeat++) {
+      LongStream.range(3, 7).forEach(offset -> warnings.onRepeated(offset, timeout(false)));
+    }
+
+    assertThat(logged.lines())
+        .singleElement()
+        .asString()
+        .startsWith("Group [g] keeps repeating 4 records of [orders]: offset 3");
   }
 
   private static Outcome<?> timeout(boolean started) {

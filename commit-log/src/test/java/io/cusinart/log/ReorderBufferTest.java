@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,18 +23,20 @@ final class ReorderBufferTest {
   @ValueSource(longs = {1, 2, 3})
   void outputsOfAnyOrderLeaveInOrderAndThoseThatWaitKeepTheLimit(long seed) {
     var random = new Random(seed);
-    var buffer = new ReorderBuffer(OFFSETS.getFirst(), MAX_BYTES);
+    var lacking = new TreeSet<>(OFFSETS);
+    var buffer = new ReorderBuffer(OFFSETS.getFirst(), MAX_BYTES, lacking::add);
     var output = Optional.of(RecordConversion.toMessage(CommitLogRecord.of("x".repeat(997))));
     var taken = new ArrayList<Long>();
     for (int round = 0; round < OFFSETS.size(); round++) {
-      var open = new ArrayList<>(OFFSETS.stream().filter(buffer::lacks).toList());
+      var open = new ArrayList<>(lacking);
       Collections.shuffle(open, random);
       for (long offset : open) {
+        lacking.remove(offset);
         buffer.add(new Output(offset, output, Optional.empty(), Optional.empty()));
         while (buffer.hasNext()) {
           buffer.take(3_000).forEach(each -> taken.add(each.offset()));
         }
-        long waiting = OFFSETS.stream().filter(each -> !buffer.lacks(each)).count() - taken.size();
+        int waiting = OFFSETS.size() - lacking.size() - taken.size();
         assertThat(waiting).isLessThanOrEqualTo(MAX_BYTES / 1_000);
       }
     }
