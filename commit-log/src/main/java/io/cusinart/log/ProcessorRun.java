@@ -27,7 +27,7 @@ final class ProcessorRun {
    * The longest time for which outputs wait for others while records run. A commit costs the
    * cluster as much as many short tasks.
    */
-  private static final Duration COMMIT_INTERVAL = Duration.ofMillis(20);
+  private static final Duration COMMIT_INTERVAL = Duration.ofMillis(50);
 
   /**
    * The time for which a job takes further records. A job that has crashed a worker runs its other

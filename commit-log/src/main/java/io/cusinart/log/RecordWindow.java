@@ -20,7 +20,7 @@ final class RecordWindow {
   static final int MAX_RECORDS = 10_000;
 
   /** The size of the outputs that are stored together. */
-  static final int COMMIT_BYTES = 2 << 20;
+  private static final int COMMIT_BYTES = 2 << 20;
 
   private static final int MAX_RUNNING = 1_000;
 
@@ -144,10 +144,7 @@ final class RecordWindow {
 
   /** Returns true if there are outputs to store, and waiting for more of them would not pay. */
   boolean isCommitDue() {
-    return buffer.hasNext()
-        && (running == 0
-            || buffer.bytes() >= COMMIT_BYTES
-            || (!hasRoom() && order.firstReady() == Long.MAX_VALUE));
+    return buffer.hasNext() && (running == 0 || buffer.bytes() >= maxBytes / 2);
   }
 
   /** Removes the outputs that are next in order, with their records. */
