@@ -4,14 +4,17 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.esotericsoftware.kryo.io.Output;
 import java.io.OutputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A Kryo output with faster paths for large values; the bytes written are the same. Long ASCII
  * strings are copied as a whole, because Kryo's check of every character takes several times as
- * long. Large byte arrays are copied only once, into a buffer that then becomes the payload itself.
- * Not thread-safe.
+ * long. A single large array or string is copied only once, into a buffer that then becomes the
+ * payload itself. Not thread-safe.
  */
 final class AsciiOutput extends Output {
 
@@ -23,12 +26,13 @@ final class AsciiOutput extends Output {
 
   private static final int MAX_HEADER_BYTES = 5;
 
+  /** Maximum size of a buffer that is worth keeping for the next value. */
+  static final int MAX_IDLE_BYTES = 4 * 1_024 * 1_024;
+
   /** From this size on, copying the written bytes costs more than allocating a new buffer. */
   private static final int LARGE_BYTES = 64 * 1_024;
 
-  /**
-   * Space reserved after a large byte array, so that the buffer need not grow again immediately.
-   */
+  /** Space reserved after a large array, so that the buffer need not grow again immediately. */
   private static final int SPARE_BYTES = 1_024;
 
   /**
@@ -39,6 +43,13 @@ final class AsciiOutput extends Output {
 
   private static final int INITIAL_BYTES = 512;
   private static final char MAX_ASCII = 0x7F;
+  private static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /** The capacity to which a small buffer has grown in one step; 0 if none has. */
+  private int fittedCapacity;
 
   /** Creates an output for at most {@code maxBytes} bytes. */
   AsciiOutput(int maxBytes) {
@@ -61,21 +72,65 @@ final class AsciiOutput extends Output {
    */
   @Override
   public void writeBytes(byte[] bytes, int offset, int count) {
-    if (count >= LARGE_BYTES && getOutputStream() == null) {
+    if (count >= LARGE_BYTES) {
       ensureCapacity(count);
     }
     super.writeBytes(bytes, offset, count);
   }
 
+  @Override
+  public void writeFloats(float[] array, int offset, int count) {
+    ensureCapacity((long) count * Float.BYTES);
+    if (count > (capacity - position) / Float.BYTES) {
+      super.writeFloats(array, offset, count);
+      return;
+    }
+    for (int i = 0; i < count; i++) {
+      INTS.set(buffer, position + i * Float.BYTES, Float.floatToIntBits(array[offset + i]));
+    }
+    position += count * Float.BYTES;
+  }
+
+  @Override
+  public void writeDoubles(double[] array, int offset, int count) {
+    ensureCapacity((long) count * Double.BYTES);
+    if (count > (capacity - position) / Double.BYTES) {
+      super.writeDoubles(array, offset, count);
+      return;
+    }
+    for (int i = 0; i < count; i++) {
+      LONGS.set(buffer, position + i * Double.BYTES, Double.doubleToLongBits(array[offset + i]));
+    }
+    position += count * Double.BYTES;
+  }
+
+  @Override
+  public void writeShorts(short[] array, int offset, int count) {
+    ensureCapacity((long) count * Short.BYTES);
+    super.writeShorts(array, offset, count);
+  }
+
+  @Override
+  public void writeChars(char[] array, int offset, int count) {
+    ensureCapacity((long) count * Character.BYTES);
+    super.writeChars(array, offset, count);
+  }
+
   /**
-   * Grows the buffer for {@code bytes} more bytes and some spare room. Beyond the limit nothing
+   * Grows the buffer for a large number of further bytes and some spare room, and to at least twice
+   * the written bytes, so that many large arrays take linear time. Beyond the limit nothing
    * happens, and Kryo then throws an exception.
    */
-  private void ensureCapacity(int bytes) {
-    long wanted = (long) position + bytes + SPARE_BYTES;
-    if (wanted > capacity && wanted <= maxCapacity) {
-      buffer = Arrays.copyOf(buffer, (int) wanted);
-      capacity = buffer.length;
+  private void ensureCapacity(long bytes) {
+    long needed = position + bytes;
+    if (bytes >= LARGE_BYTES
+        && needed > capacity
+        && needed <= maxCapacity
+        && outputStream == null) {
+      int wanted = Math.clamp(Math.max(needed + SPARE_BYTES, 2L * position), 0, maxCapacity);
+      buffer = Arrays.copyOf(buffer, wanted);
+      fittedCapacity = capacity < LARGE_BYTES ? wanted : 0;
+      capacity = wanted;
     }
   }
 
@@ -88,12 +143,15 @@ final class AsciiOutput extends Output {
 
   /**
    * Returns the written bytes and resets this output. If they fill most of a large buffer, the
-   * payload takes over the buffer itself instead of a copy.
+   * payload takes over the buffer itself instead of a copy. A buffer that has grown in several
+   * steps stays if it may be kept, because the next such value would repeat these steps.
    */
   Payload takePayload(long[] classes) {
     int size = position;
     byte[] written = buffer;
-    if (size >= LARGE_BYTES && size >= capacity - capacity / MAX_UNUSED_FRACTION) {
+    if ((capacity == fittedCapacity || capacity > MAX_IDLE_BYTES)
+        && size >= capacity - capacity / MAX_UNUSED_FRACTION) {
+      fittedCapacity = 0;
       capacity = INITIAL_BYTES;
       buffer = new byte[INITIAL_BYTES];
     } else {
@@ -105,10 +163,18 @@ final class AsciiOutput extends Output {
 
   @Override
   public void writeString(@Nullable String text) {
-    if (text == null || !mayBeAscii(text)) {
+    if (text != null && text.length() >= LongStrings.MIN_LENGTH) {
+      writeVarIntFlag(true, text.length() + 1, true);
+      ensureCapacity(text.length());
+      LongStrings.write(text, this);
+    } else if (text != null && mayBeAscii(text)) {
+      writeLikelyAscii(text);
+    } else {
       super.writeString(text);
-      return;
     }
+  }
+
+  private void writeLikelyAscii(String text) {
     int length = text.length();
     int start = position;
     writeVarIntFlag(true, length + 1, true);

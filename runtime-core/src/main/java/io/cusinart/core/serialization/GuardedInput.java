@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class GuardedInput extends Input {
 
   private static final byte[] EMPTY = new byte[0];
+  private static final VarHandle FLOATS =
+      MethodHandles.byteArrayViewVarHandle(float[].class, ByteOrder.LITTLE_ENDIAN);
   private static final VarHandle DOUBLES =
       MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -117,9 +119,10 @@ final class GuardedInput extends Input {
       if (charsAndOne != 0) {
         int length = charsAndOne - 1;
         claimElements(length, Byte.BYTES);
-        String ascii = readAscii(length);
-        if (ascii != null) {
-          return ascii;
+        String text =
+            length >= LongStrings.MIN_LENGTH ? LongStrings.read(this, length) : readAscii(length);
+        if (text != null) {
+          return text;
         }
       }
       setPosition(start);
@@ -168,7 +171,12 @@ final class GuardedInput extends Input {
   @Override
   public float[] readFloats(int length) {
     claimElements(length, Float.BYTES);
-    return super.readFloats(length);
+    var values = new float[length];
+    for (int i = 0; i < length; i++) {
+      values[i] = (float) FLOATS.get(buffer, position + i * Float.BYTES);
+    }
+    position += length * Float.BYTES;
+    return values;
   }
 
   @Override

@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class KryoSession {
 
-  /** Maximum size of each buffer that an idle session keeps. */
-  private static final int MAX_IDLE_BYTES = 4 * 1_024 * 1_024;
-
   private final ObjectPath path;
   private final WireClasses classes;
   private final Kryo kryo;
@@ -121,10 +118,10 @@ final class KryoSession {
    * idle.
    */
   void shrinkBuffers() {
-    if (bufferedBytes(output) > MAX_IDLE_BYTES) {
+    if (bufferedBytes(output) > AsciiOutput.MAX_IDLE_BYTES) {
       output = newOutput();
     }
-    if (bufferedBytes(batchOutput) > MAX_IDLE_BYTES) {
+    if (bufferedBytes(batchOutput) > AsciiOutput.MAX_IDLE_BYTES) {
       batchOutput = null;
     }
     input.releaseBuffers();
