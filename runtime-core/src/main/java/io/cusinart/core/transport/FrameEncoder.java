@@ -29,8 +29,14 @@ final class FrameEncoder {
   static final int COMPRESSION_SHIFT = 6;
   static final int KIND_MASK = (1 << COMPRESSION_SHIFT) - 1;
 
+  /** The number of bytes at the end of a body that are tried before the whole body. */
+  private static final int SAMPLE_BYTES = 4 * 1_024;
+
   private final CompressionStrategy compression;
   private final int compressAbove;
+
+  /** True if compression has not made the last body shorter, as with images and archives. */
+  private boolean incompressible;
 
   /**
    * Creates an encoder that compresses bodies of more than {@code compressAbove} bytes, if that
@@ -68,8 +74,9 @@ final class FrameEncoder {
   }
 
   /**
-   * Completes a frame, compressing it if that makes it shorter. Releases {@code frame} if it
-   * returns another buffer.
+   * Completes a frame, compressing it if that makes it shorter. After an incompressible body, a
+   * sample must get shorter first, because an attempt costs more than a copy. Releases {@code
+   * frame} if it returns another buffer.
    */
   ByteBuf end(ByteBufAllocator allocator, ByteBuf frame) {
     int body = bodyBytes(frame);
@@ -78,7 +85,11 @@ final class FrameEncoder {
     }
     ByteBuf compressed = Unpooled.EMPTY_BUFFER;
     try {
-      compressed = allocator.directBuffer(COMPRESSED_HEADER_BYTES + body);
+      if (incompressible && body > SAMPLE_BYTES && !hasCompressibleSample(allocator, frame)) {
+        return end(frame);
+      }
+      compressed =
+          allocator.directBuffer(COMPRESSED_HEADER_BYTES + compression.maxCompressedBytes(body));
       int kind = frame.getByte(frame.readerIndex() + LENGTH_BYTES);
       compressed.writeInt(0).writeByte(kind | compression.number() << COMPRESSION_SHIFT);
       compression.append(
@@ -89,7 +100,18 @@ final class FrameEncoder {
       throw broken;
     }
     boolean smaller = compressed.readableBytes() < frame.readableBytes();
+    incompressible = !smaller;
     (smaller ? frame : compressed).release();
     return end(smaller ? compressed : frame);
+  }
+
+  private boolean hasCompressibleSample(ByteBufAllocator allocator, ByteBuf frame) {
+    ByteBuf compressed = allocator.directBuffer(compression.maxCompressedBytes(SAMPLE_BYTES));
+    try {
+      compression.append(frame.slice(frame.writerIndex() - SAMPLE_BYTES, SAMPLE_BYTES), compressed);
+      return compressed.readableBytes() < SAMPLE_BYTES;
+    } finally {
+      compressed.release();
+    }
   }
 }
