@@ -121,5 +121,9 @@ final class ThinClientIT {
     assertThat(classes)
         .filteredOn(each -> each.startsWith("org.apache.pekko.") || each.startsWith("scala."))
         .isEmpty();
+    assertThat(classes)
+        .as("live settings and the measurement of the load start with their first use")
+        .noneMatch(each -> each.startsWith("io.cusinart.core.console.LiveSetting "))
+        .noneMatch(each -> each.startsWith("com.sun.management.internal.OperatingSystemImpl "));
   }
 }

@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the resource usage of this JVM. Thread-safe; a measurement takes a few microseconds.
@@ -21,14 +22,24 @@ public final class MetricsCollector {
 
   private record CpuLoad(double load, long readNanos) {}
 
+  /** The management beans, with the latest reading of the processor load. */
+  private static final class Gauges {
+    final OperatingSystemMXBean system =
+        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    final HeapGauge heap = new HeapGauge();
+    final AtomicReference<CpuLoad> cpuLoad;
+
+    Gauges() {
+      // The first reading is the average since the machine was started.
+      double _ = system.getCpuLoad();
+      cpuLoad = new AtomicReference<>(new CpuLoad(-1, System.nanoTime()));
+    }
+  }
+
   private final long incarnation;
   private final IntSupplier processors;
   private final Supplier<WorkerPoolLoad> poolLoad;
-  private final OperatingSystemMXBean system =
-      ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-  private final HeapGauge heap = new HeapGauge();
-
-  private final AtomicReference<CpuLoad> cpuLoad;
+  private volatile @Nullable Gauges gauges;
 
   /**
    * Creates a collector.
@@ -42,9 +53,28 @@ public final class MetricsCollector {
     this.incarnation = incarnation;
     this.processors = processors;
     this.poolLoad = poolLoad;
-    // The first reading is the average since the machine was started.
-    double _ = system.getCpuLoad();
-    this.cpuLoad = new AtomicReference<>(new CpuLoad(-1, System.nanoTime()));
+    this.gauges = new Gauges();
+  }
+
+  private MetricsCollector(long incarnation, IntSupplier processors) {
+    this.incarnation = incarnation;
+    this.processors = processors;
+    this.poolLoad = () -> WorkerPoolLoad.IDLE;
+  }
+
+  /** Creates the collector of a client. Few clients are asked, so it starts with its first use. */
+  public static MetricsCollector ofClient(long incarnation, IntSupplier processors) {
+    return new MetricsCollector(incarnation, processors);
+  }
+
+  /** Concurrent first calls may each create gauges, of which one remains. */
+  private Gauges gauges() {
+    Gauges started = gauges;
+    if (started == null) {
+      started = new Gauges();
+      gauges = started;
+    }
+    return started;
   }
 
   /** Returns the incarnation of the measured node. */
@@ -59,7 +89,7 @@ public final class MetricsCollector {
         incarnation,
         processors.getAsInt(),
         cpuLoad(CPU_LOAD_NANOS),
-        heap.read().usedBytes(),
+        gauges().heap.read().usedBytes(),
         Runtime.getRuntime().maxMemory(),
         load.queued(),
         load.running(),
@@ -79,12 +109,14 @@ public final class MetricsCollector {
   }
 
   private double cpuLoad(long maxAgeNanos) {
+    Gauges started = gauges();
+    AtomicReference<CpuLoad> cpuLoad = started.cpuLoad;
     CpuLoad last = cpuLoad.get();
     long now = System.nanoTime();
     // Only one thread reads, because a second reading would be an average over no time.
     if (now - last.readNanos() > maxAgeNanos
         && cpuLoad.compareAndSet(last, new CpuLoad(last.load(), now))) {
-      last = new CpuLoad(system.getCpuLoad(), now);
+      last = new CpuLoad(started.system.getCpuLoad(), now);
       cpuLoad.set(last);
     }
     return last.load();

@@ -14,6 +14,7 @@ import io.cusinart.core.settings.TransportSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Declares the kernel's live settings, grouped by module. Stateless. */
 final class KernelLiveSettings {
@@ -29,11 +30,18 @@ final class KernelLiveSettings {
   static List<DynamicConfigurator> of(
       AtomicSettings<KernelSettings> kernel, Extensions extensions) {
     return List.of(
-        new RecordConfigurator<>("TCP", kernel, tcp()),
-        new RecordConfigurator<>("Scheduler", kernel, scheduler(extensions)),
-        new RecordConfigurator<>("Execution", kernel, execution()),
-        new RecordConfigurator<>("Membership", kernel, membership()),
-        new RecordConfigurator<>("Health", kernel, health()));
+        module("TCP", kernel, KernelLiveSettings::tcp),
+        module("Scheduler", kernel, () -> scheduler(extensions)),
+        module("Execution", kernel, KernelLiveSettings::execution),
+        module("Membership", kernel, KernelLiveSettings::membership),
+        module("Health", kernel, KernelLiveSettings::health));
+  }
+
+  private static DynamicConfigurator module(
+      String name,
+      AtomicSettings<KernelSettings> kernel,
+      Supplier<List<LiveSetting<KernelSettings>>> keys) {
+    return new LazyConfigurator(name, () -> new RecordConfigurator<>(name, kernel, keys.get()));
   }
 
   private static List<LiveSetting<KernelSettings>> membership() {

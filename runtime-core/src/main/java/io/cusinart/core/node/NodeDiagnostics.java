@@ -34,8 +34,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -52,6 +54,9 @@ final class NodeDiagnostics implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDiagnostics.class);
   private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
 
+  /** A client watches for pauses from this age on, which lets short programs start faster. */
+  private static final Duration CLIENT_PAUSES_DELAY = Duration.ofSeconds(5);
+
   private final String node;
   private final boolean client;
   private final NodeWatchdog watchdog;
@@ -61,7 +66,11 @@ final class NodeDiagnostics implements AutoCloseable {
   private final HealthProtocol healthProtocol = new HealthProtocol();
   private final PingProtocol pingProtocol = new PingProtocol();
   private final EventLog events;
-  private final CollectionPauses pauses;
+
+  /** Completes when pauses are to be watched; is cancelled if the node closes before. */
+  private final CompletableFuture<Boolean> pausesDue = new CompletableFuture<>();
+
+  private final CompletableFuture<CollectionPauses> pauses;
   private final Optional<HealthServer> probeServer;
   private final NodeMetrics metrics;
   private final MembershipDiff membershipDiff = new MembershipDiff();
@@ -117,11 +126,20 @@ final class NodeDiagnostics implements AutoCloseable {
         new NodeMetrics(
             probeServer.map(HealthServer::metrics).orElse(Metrics.NONE),
             dependencies.registries().metrics());
-    this.pauses = CollectionPauses.watch(LONG_PAUSE, this::recordPause);
+    this.pauses = watchPauses();
     var _ =
         metrics()
             .gauge(
                 "cusinart_ready", "1 if the node is ready, else 0", this::readiness, "name", node);
+  }
+
+  private CompletableFuture<CollectionPauses> watchPauses() {
+    if (client) {
+      var _ = pausesDue.completeOnTimeout(true, CLIENT_PAUSES_DELAY.toSeconds(), TimeUnit.SECONDS);
+    } else {
+      pausesDue.complete(true);
+    }
+    return pausesDue.thenApply(_ -> CollectionPauses.watch(LONG_PAUSE, this::recordPause));
   }
 
   private double readiness() {
@@ -283,7 +301,8 @@ final class NodeDiagnostics implements AutoCloseable {
 
   @Override
   public void close() {
-    pauses.close();
+    pausesDue.cancel(/* mayInterruptIfRunning= */ false);
+    var _ = pauses.thenAccept(CollectionPauses::close);
     metrics.close();
     probeServer.ifPresent(HealthServer::close);
     runner.close();

@@ -7,7 +7,6 @@ import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.HealthMonitor;
 import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.health.MetricsCollector;
-import io.cusinart.core.health.WorkerPoolLoad;
 import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.fallback.ChannelsOnly;
 import io.cusinart.core.internal.fallback.ExecutorFallback;
@@ -226,8 +225,7 @@ final class SubmissionPath {
   }
 
   private MetricsCollector clientMetrics(NodeInfo self) {
-    return new MetricsCollector(
-        self.incarnation(), kernel.execution()::effectiveCpuThreads, () -> WorkerPoolLoad.IDLE);
+    return MetricsCollector.ofClient(self.incarnation(), kernel.execution()::effectiveCpuThreads);
   }
 
   /** The echo follows the reports through the mailbox of the submitter, which stores them. */

@@ -1,6 +1,6 @@
 package io.cusinart.core.settings;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
@@ -101,7 +101,8 @@ public final class ReferenceConf {
 
   private static boolean contains(URL file, String root) throws IOException {
     try (InputStream in = file.openStream()) {
-      return new String(in.readAllBytes(), UTF_8).contains(root);
+      // The root is ASCII, so the bytes need not be decoded.
+      return new String(in.readAllBytes(), ISO_8859_1).contains(root);
     }
   }
 
