@@ -29,6 +29,9 @@ public final class StallTolerantOutput extends OutputStream {
 
   private static final int MAX_AWAITED_WRITES_PER_SECOND = 500;
 
+  /** In a flood, bytes gather for this long, so that many lines share a write to the target. */
+  private static final Duration GATHER_TIME = Duration.ofMillis(1);
+
   private final PrintStream target;
   private final long bufferAfterNanos;
   private final long dropAfterNanos;
@@ -96,7 +99,9 @@ public final class StallTolerantOutput extends OutputStream {
       System.arraycopy(bytes, offset + done, ring, at, count);
       accepted += count;
       done += count;
-      notifyAll();
+      if (accepted - written == count) {
+        notifyAll();
+      }
     }
     if (countWrite() <= MAX_AWAITED_WRITES_PER_SECOND) {
       boolean _ = awaitWritten(accepted, bufferAfterNanos);
@@ -169,13 +174,22 @@ public final class StallTolerantOutput extends OutputStream {
   /** Returns the number of buffered bytes, which is 0 only after {@link #stop}. */
   private synchronized int awaitBytes() {
     while (accepted == written && !stopped) {
-      try {
-        wait();
-      } catch (InterruptedException | OutOfMemoryError _) {
-        // With a full heap, an interrupt arrives as an OutOfMemoryError.
-      }
+      pause(0);
+    }
+    if (writesInSecond > MAX_AWAITED_WRITES_PER_SECOND && accepted - written < MAX_WRITE_BYTES) {
+      pause(GATHER_TIME.toMillis());
     }
     return (int) (accepted - written);
+  }
+
+  /** Waits for a notification, and for at most this time unless it is 0. */
+  @SuppressWarnings("WaitNotInLoop") // The caller loops, or may continue early.
+  private synchronized void pause(long millis) {
+    try {
+      wait(millis);
+    } catch (InterruptedException | OutOfMemoryError _) {
+      // With a full heap, an interrupt arrives as an OutOfMemoryError.
+    }
   }
 
   /** Returns the number of dropped bytes to report, once the buffer is empty. */

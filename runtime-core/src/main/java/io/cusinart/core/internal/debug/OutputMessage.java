@@ -15,8 +15,8 @@ record OutputMessage(List<Line> lines, long dropped, long undelivered) {
   static final PeerProtocol<OutputMessage, OutputMessage> PROTOCOL =
       PeerProtocol.of(
           "cusinart-output",
-          RecordCodec.of(OutputMessage.class),
-          RecordCodec.of(OutputMessage.class));
+          RecordCodec.<OutputMessage>of(OutputMessage.class).withoutRoundTripCheck(),
+          RecordCodec.<OutputMessage>of(OutputMessage.class).withoutRoundTripCheck());
 
   /** A line of standard output, or of standard error. */
   record Line(boolean error, String text) {}

@@ -1,19 +1,27 @@
 package io.cusinart.core.internal.debug;
 
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Prints the output of a client's tasks, each line with the name of its worker. Thread-safe. */
 public final class OutputPrinter {
   private static final Duration DROP_REPORT_DELAY = Duration.ofSeconds(1);
+  private static final Duration LAST_COUNT_TIMEOUT = Duration.ofSeconds(1);
 
   private final KernelServices kernel;
   private final Map<String, OutputMessage> dropped = new TreeMap<>();
+
+  /** The latest incarnation of each worker that has sent output, by name. */
+  private final Map<String, PeerId> workers = new ConcurrentHashMap<>();
 
   private OutputPrinter(KernelServices kernel) {
     this.kernel = kernel;
@@ -22,14 +30,40 @@ public final class OutputPrinter {
   /** Starts the service of a client, which lasts as long as the client. */
   public static void start(KernelServices kernel) {
     var printer = new OutputPrinter(kernel);
-    var _ = kernel.peers().register(OutputMessage.PROTOCOL, PeerHandler.blocking(printer::print));
-    var _ = kernel.beforeLeaving(printer::reportDropped);
+    PeerClient<OutputMessage, OutputMessage> peers =
+        kernel.peers().register(OutputMessage.PROTOCOL, PeerHandler.blocking(printer::print));
+    var _ = kernel.beforeLeaving(() -> printer.reportLastDropped(peers));
+  }
+
+  /** Asks the workers for their counts first, because no task waits until those are sent. */
+  private void reportLastDropped(PeerClient<OutputMessage, OutputMessage> peers) {
+    workers.values().stream()
+        .filter(each -> kernel.membership().now().member(each.incarnation()).isPresent())
+        .map(each -> peers.call(each, OutputMessage.EMPTY, LAST_COUNT_TIMEOUT))
+        .map(reply -> reply.exceptionally(_ -> OutputMessage.EMPTY).toCompletableFuture())
+        .toList()
+        .forEach(CompletableFuture::join);
+    reportDropped();
+  }
+
+  /** Writes consecutive lines of one stream together, because each write is a system call. */
+  private static void printLines(String worker, List<OutputMessage.Line> lines) {
+    var text = new StringBuilder();
+    for (int i = 0; i < lines.size(); i++) {
+      OutputMessage.Line line = lines.get(i);
+      text.append('[').append(worker).append("] ").append(line.text());
+      if (i + 1 < lines.size() && lines.get(i + 1).error() == line.error()) {
+        text.append(System.lineSeparator());
+      } else {
+        (line.error() ? System.err : System.out).println(text);
+        text.setLength(0);
+      }
+    }
   }
 
   private synchronized OutputMessage print(PeerId worker, OutputMessage message) {
-    for (OutputMessage.Line line : message.lines()) {
-      (line.error() ? System.err : System.out).println("[" + worker + "] " + line.text());
-    }
+    workers.put(worker.toString(), worker);
+    printLines(worker.toString(), message.lines());
     if (message.dropped() > 0) {
       if (dropped.isEmpty()) {
         var _ =

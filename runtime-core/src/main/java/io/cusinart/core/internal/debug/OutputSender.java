@@ -4,11 +4,13 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.services.PeerClient;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -17,16 +19,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the output of one program's tasks from a worker to that program, one message at a time.
  * Lines beyond a token bucket or beyond the buffer are counted as dropped. Thread-safe.
+ *
+ * <p>Lines wait for the flush before a result, or for a short delay. If a task sent them itself,
+ * that would count as its run time, and keep the batches of its job small.
  */
 final class OutputSender implements TaskScope.Output {
   static final int LINES_PER_SECOND = 200;
-  static final int BURST_LINES = 2_000;
+  static final int BURST_LINES = 10_000;
+
+  /** The time after which lines and counts are sent without a flush. */
+  static final Duration DELAY = Duration.ofMillis(20);
+
   private static final int MAX_BUFFERED_CHARS = 1 << 19;
+
+  /** So much text is sent without a delay, to keep room in the buffer. */
+  private static final int SEND_AT_CHARS = MAX_BUFFERED_CHARS / 16;
+
   private static final long NANOS_PER_LINE = 1_000_000_000L / LINES_PER_SECOND;
   private static final long MAX_FLUSH_NANOS = 1_000_000_000;
 
   private final Function<OutputMessage, CompletionStage<?>> program;
   private final LongSupplier clock;
+  private final Executor delayed;
 
   // Guarded by this object.
   private final List<OutputMessage.Line> lines = new ArrayList<>();
@@ -38,19 +52,27 @@ final class OutputSender implements TaskScope.Output {
   private long emptyNanos;
 
   private long sentNanos;
-  private boolean flushRequested;
+  private boolean sendRequested;
+  private boolean timerRunning;
   private boolean failing;
   private CompletableFuture<Boolean> inFlight = CompletableFuture.completedFuture(true);
   private CompletableFuture<Boolean> next = new CompletableFuture<>();
 
-  OutputSender(Function<OutputMessage, CompletionStage<?>> program, LongSupplier clock) {
+  /** Creates a sender whose executor runs each action after {@link #DELAY}. */
+  OutputSender(
+      Function<OutputMessage, CompletionStage<?>> program, LongSupplier clock, Executor delayed) {
     this.program = program;
     this.clock = clock;
+    this.delayed = delayed;
     this.emptyNanos = clock.getAsLong() - BURST_LINES * NANOS_PER_LINE;
   }
 
   @Override
   public synchronized void print(boolean error, String line) {
+    if (!timerRunning) {
+      delayed.execute(this::onTimer);
+      timerRunning = true;
+    }
     long credit = Math.min(clock.getAsLong() - emptyNanos, BURST_LINES * NANOS_PER_LINE);
     if (credit < NANOS_PER_LINE
         || bufferedChars > MAX_BUFFERED_CHARS
@@ -62,31 +84,46 @@ final class OutputSender implements TaskScope.Output {
     emptyNanos = clock.getAsLong() - credit + NANOS_PER_LINE;
     lines.add(new OutputMessage.Line(error, line));
     bufferedChars += line.length();
-    sendIfIdle();
+    if (bufferedChars >= SEND_AT_CHARS) {
+      var _ = sendAll();
+    }
+  }
+
+  private synchronized void onTimer() {
+    timerRunning = false;
+    var _ = sendAll();
   }
 
   @Override
   public void flush() {
+    CompletableFuture<Boolean> printed = requestFlush();
     try {
-      var _ =
-          Stages.join(
-              requestFlush().completeOnTimeout(false, MAX_FLUSH_NANOS, TimeUnit.NANOSECONDS));
+      var _ = Stages.join(printed.completeOnTimeout(false, MAX_FLUSH_NANOS, TimeUnit.NANOSECONDS));
     } catch (CancellationException _) {
       // The task was interrupted. Its lines are still sent.
     }
   }
 
-  /** Returns the stage to wait for. Tasks do not wait for a program that is slow to print. */
+  /**
+   * Returns the stage to wait for. Tasks wait neither for the count of dropped lines, nor for a
+   * program that is slow to print.
+   */
   private synchronized CompletableFuture<Boolean> requestFlush() {
-    flushRequested = !lines.isEmpty() || dropped > 0;
-    CompletableFuture<Boolean> printed = flushRequested ? next : inFlight;
-    sendIfIdle();
+    CompletableFuture<Boolean> printed = lines.isEmpty() ? inFlight.copy() : sendAll();
     boolean slow = failing || clock.getAsLong() - sentNanos > MAX_FLUSH_NANOS;
-    return slow ? CompletableFuture.completedFuture(false) : printed.copy();
+    return slow ? CompletableFuture.completedFuture(false) : printed;
+  }
+
+  /** Sends the lines and counts so far. The result completes when the program has replied. */
+  synchronized CompletableFuture<Boolean> sendAll() {
+    sendRequested = !lines.isEmpty() || dropped > 0;
+    CompletableFuture<Boolean> printed = sendRequested ? next : inFlight;
+    sendIfIdle();
+    return printed.copy();
   }
 
   private void sendIfIdle() {
-    if (!inFlight.isDone() || (lines.isEmpty() && !flushRequested)) {
+    if (!inFlight.isDone() || !sendRequested) {
       return;
     }
     var message = new OutputMessage(List.copyOf(lines), dropped, undelivered);
@@ -94,7 +131,7 @@ final class OutputSender implements TaskScope.Output {
     bufferedChars = 0;
     dropped = 0;
     undelivered = 0;
-    flushRequested = false;
+    sendRequested = false;
     inFlight = next;
     next = new CompletableFuture<>();
     sentNanos = clock.getAsLong();

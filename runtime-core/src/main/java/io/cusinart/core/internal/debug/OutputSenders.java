@@ -4,6 +4,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -21,12 +22,7 @@ public final class OutputSenders {
   /** Starts the service of a worker. */
   public OutputSenders(KernelServices kernel) {
     this.kernel = kernel;
-    this.peers =
-        kernel
-            .peers()
-            .register(
-                OutputMessage.PROTOCOL,
-                (_, _) -> CompletableFuture.completedStage(OutputMessage.EMPTY));
+    this.peers = kernel.peers().register(OutputMessage.PROTOCOL, (program, _) -> sendRest(program));
     var _ =
         kernel
             .membership()
@@ -36,10 +32,24 @@ public final class OutputSenders {
   /** Returns the receiver of the output for the client with this incarnation. */
   public TaskScope.Output of(long program) {
     OutputSender known = senders.get(program);
-    return known != null
-        ? known
-        : senders.computeIfAbsent(
-            program, _ -> new OutputSender(lines -> send(program, lines), System::nanoTime));
+    return known != null ? known : senders.computeIfAbsent(program, this::createSender);
+  }
+
+  private OutputSender createSender(long program) {
+    return new OutputSender(
+        lines -> send(program, lines),
+        System::nanoTime,
+        action -> {
+          var _ = kernel.scheduler().after(OutputSender.DELAY, action);
+        });
+  }
+
+  /** Replies to a program that is about to end, once it has got all lines and counts. */
+  private CompletionStage<OutputMessage> sendRest(PeerId program) {
+    OutputSender sender = senders.get(program.incarnation());
+    return sender == null
+        ? CompletableFuture.completedStage(OutputMessage.EMPTY)
+        : sender.sendAll().thenApply(_ -> OutputMessage.EMPTY);
   }
 
   private CompletionStage<OutputMessage> send(long program, OutputMessage lines) {

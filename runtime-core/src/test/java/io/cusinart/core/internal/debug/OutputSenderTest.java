@@ -1,8 +1,10 @@
 package io.cusinart.core.internal.debug;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.RecordCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 final class OutputSenderTest {
   private final AtomicLong nanos = new AtomicLong();
   private final List<OutputMessage> sent = new ArrayList<>();
+  private final List<Runnable> timers = new ArrayList<>();
 
   private OutputSender senderTo(CompletableFuture<Boolean> reply) {
     return new OutputSender(
@@ -21,7 +24,8 @@ final class OutputSenderTest {
           sent.add(message);
           return reply;
         },
-        nanos::get);
+        nanos::get,
+        timers::add);
   }
 
   private long sentLines() {
@@ -32,14 +36,14 @@ final class OutputSenderTest {
   void linesBeyondTheRateAreCounted() {
     OutputSender sender = senderTo(CompletableFuture.completedFuture(true));
 
-    IntStream.range(0, 5_000).forEach(n -> sender.print(false, "line " + n));
+    IntStream.range(0, 15_000).forEach(n -> sender.print(false, "line " + n));
     nanos.addAndGet(1_000_000_000);
     IntStream.range(0, 5_000).forEach(n -> sender.print(true, "line " + n));
     sender.flush();
 
     assertThat(sentLines()).isEqualTo(OutputSender.BURST_LINES + OutputSender.LINES_PER_SECOND);
     assertThat(sent.stream().mapToLong(OutputMessage::dropped).sum())
-        .isEqualTo(10_000 - sentLines());
+        .isEqualTo(20_000 - sentLines());
     assertThat(OutputPrinter.describeDropped("a", sent.getLast()))
         .contains("exceeded the limit of 200 per second")
         .doesNotContain("could not be sent");
@@ -52,6 +56,7 @@ final class OutputSenderTest {
 
     sender.print(false, "line");
     sender.flush();
+    var _ = sender.sendAll();
 
     assertThat(OutputPrinter.describeDropped("a", sent.getLast()))
         .isEqualTo(
@@ -63,10 +68,12 @@ final class OutputSenderTest {
     var reply = new CompletableFuture<Boolean>();
     OutputSender sender = senderTo(reply);
 
-    for (int n = 0; n < 10_000; n++) {
+    for (int n = 0; n < 20_000; n++) {
       nanos.addAndGet(1_000_000_000);
       sender.print(false, "line " + n);
-      if (n > 1) {
+      if (n == 0) {
+        timers.removeFirst().run();
+      } else if (n > 1) {
         sender.flush();
       }
     }
@@ -74,6 +81,67 @@ final class OutputSenderTest {
     reply.complete(true);
 
     assertThat(sentLines()).isEqualTo(1 + OutputSender.BURST_LINES);
-    assertThat(sent.getLast().dropped()).isEqualTo(10_000 - sentLines());
+    assertThat(sent.getLast().dropped()).isEqualTo(20_000 - sentLines());
+  }
+
+  @Test
+  void theLinesBeforeAFlushShareOneMessage() {
+    OutputSender sender = senderTo(CompletableFuture.completedFuture(true));
+
+    IntStream.range(0, 1_000).forEach(n -> sender.print(n % 2 == 0, "line " + n));
+    sender.flush();
+
+    assertThat(sent).hasSize(1);
+    assertThat(sentLines()).isEqualTo(1_000);
+    assertThat(timers).hasSize(1);
+  }
+
+  @Test
+  void theTimerSendsTheLinesOfATaskThatGoesOn() {
+    OutputSender sender = senderTo(CompletableFuture.completedFuture(true));
+
+    for (int n = 1; n <= 2; n++) {
+      sender.print(false, "line");
+      timers.removeFirst().run();
+      assertThat(sent).hasSize(n);
+    }
+  }
+
+  @Test
+  void longLinesAreSentBeforeTheyFillTheBuffer() {
+    OutputSender sender = senderTo(CompletableFuture.completedFuture(true));
+
+    IntStream.range(0, 1_000).forEach(_ -> sender.print(false, "x".repeat(4_000)));
+    sender.flush();
+
+    assertThat(sentLines()).isEqualTo(1_000);
+  }
+
+  @Test
+  void aTaskWhoseLineWasDroppedSendsNothing() {
+    OutputSender sender = senderTo(CompletableFuture.completedFuture(true));
+    IntStream.range(0, OutputSender.BURST_LINES).forEach(_ -> sender.print(false, "line"));
+    sender.flush();
+    sent.clear();
+
+    for (int task = 0; task < 100; task++) {
+      sender.print(false, "line");
+      sender.flush();
+    }
+    assertThat(sent).isEmpty();
+
+    timers.removeFirst().run();
+    assertThat(sent).containsExactly(new OutputMessage(List.of(), 100, 0));
+  }
+
+  @Test
+  void aMessageReadsBackEqual() {
+    var message =
+        new OutputMessage(
+            List.of(new OutputMessage.Line(true, "é\0東🙂"), new OutputMessage.Line(false, "")),
+            3,
+            2);
+
+    assertThatNoException().isThrownBy(() -> RecordCodec.of(OutputMessage.class).encode(message));
   }
 }
