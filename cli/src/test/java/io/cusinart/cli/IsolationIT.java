@@ -114,6 +114,24 @@ final class IsolationIT {
   }
 
   @Test
+  void theNeighboursOfBadInputsInABatchRunOnceAndComplete() throws IOException {
+    try (var _ = new UpProcess(directory, 1, TWO_CHILDREN);
+        var programs = new SubmittedPrograms(directory)) {
+      List<String> lines = programs.run(0, "submit", program(), "batches");
+
+      assertThat(lines.stream().filter(line -> line.startsWith("bad ")).sorted())
+          .satisfiesExactly(
+              line -> assertThat(line).matches("bad 500: .*SIGSEGV.*"),
+              line -> assertThat(line).matches("bad 501: .*exited with status 3.*"),
+              line -> assertThat(line).matches("bad 600: .*SIGKILL.*"),
+              line -> assertThat(line).matches("bad 700: java.lang.OutOfMemoryError.*"));
+      assertThat(lines.stream().filter(line -> line.startsWith("[node-1] ran ")))
+          .doesNotHaveDuplicates()
+          .hasSizeGreaterThanOrEqualTo(999);
+    }
+  }
+
+  @Test
   @Tag("long")
   void childrenUseTheStoresWithTlsAndKeepToTheirLimits() throws IOException {
     String ca = "" + directory.resolve("ca");

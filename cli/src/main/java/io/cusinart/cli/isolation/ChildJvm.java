@@ -229,11 +229,17 @@ final class ChildJvm {
       case ChildMessage.Decoded decoded -> pass(decoded.key(), message);
       case ChildMessage.Waiting waiting -> pass(waiting.key(), message);
       case ChildMessage.Stored stored -> pass(stored.key(), message);
-      case Reply.Reported reported -> pass(reported.key(), message);
-      case Reply.Located located -> pass(located.key(), message);
-      case Reply.Missing _ -> {} // The task had ended before its cancellation arrived.
-      case Reply reply -> end(reply);
+      case Reply reply -> handleReply(reply);
       default -> throw new ProtocolFailure("a child JVM must not send " + message.getClass());
+    }
+  }
+
+  private void handleReply(Reply reply) {
+    switch (reply instanceof Reply.WithWrites both ? both.reply() : reply) {
+      case Reply.Reported _, Reply.Located _, Reply.Partial _ -> pass(reply.key(), reply);
+      case Reply.Missing _ -> {} // The task had ended before its cancellation arrived.
+      case Reply.Recalled recalled when recalled.kept() > 0 -> {} // The slice was over already.
+      default -> end(reply);
     }
   }
 
@@ -262,10 +268,7 @@ final class ChildJvm {
     for (ChildRun run : lost) {
       if (!run.isCancelled()) {
         LOG.warn(
-            "Task [{}] has failed in child JVM [{}]: {}",
-            run.task.key().task(),
-            pid(),
-            exit.text());
+            "Task [{}] has failed in child JVM [{}]: {}", run.running().id(), pid(), exit.text());
       }
       run.end(
           run.isCancelled()
@@ -313,8 +316,8 @@ final class ChildJvm {
             timedOut -> {
               var _ = link.send(new Request.Locate(key, timedOut));
             }));
-    var _ = link.send(run.task);
-    if (!run.await()) {
+    var _ = link.send(run.order());
+    if (!run.await(link)) {
       var _ = link.send(new Request.Cancel(key));
       killUnlessDone(run.last, KILL_DELAY);
     }

@@ -13,16 +13,12 @@ import io.netty.buffer.Unpooled;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -31,9 +27,6 @@ import java.util.function.Supplier;
 /**
  * One end of the Unix domain socket between a worker and its child JVM. It carries {@link
  * Request}s, {@link Reply}s and {@link ChildMessage}s in order. Thread-safe, with one reader.
- *
- * <p>A thread of the link does the writing, because the interrupt of a task would close the socket.
- * Its queue holds at most a few messages for each thread that uses the link.
  */
 final class ChildLink {
   private static final RecordCodec<ChildMessage> CODEC =
@@ -43,20 +36,17 @@ final class ChildLink {
   private static final int REPLY = 2;
   private static final int HEAD_BYTES = 5;
 
-  private final SocketChannel channel;
+  private final ChildSocket socket;
   private final int maxBytes;
   private final DataInputStream in;
-  private final ExecutorService writer =
-      Executors.newSingleThreadExecutor(
-          Thread.ofPlatform().daemon().name("cusinart-child-link").factory());
   private final AtomicLong lastCall = new AtomicLong();
   private final Map<Long, CompletableFuture<byte[]>> calls = new ConcurrentHashMap<>();
 
   /** Creates the end that reads messages of at most this size. */
-  ChildLink(SocketChannel channel, int maxBytes) {
+  ChildLink(SocketChannel channel, int maxBytes) throws IOException {
     this.maxBytes = maxBytes;
-    this.channel = channel;
-    this.in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
+    this.socket = new ChildSocket(channel);
+    this.in = new DataInputStream(new BufferedInputStream(socket));
   }
 
   /** Sends a message. The result completes when it is written, or dropped by a closed link. */
@@ -69,20 +59,12 @@ final class ChildLink {
           CODEC.encode((ChildMessage) message).write(new ProtobufWriter(frame.setByte(0, MESSAGE)));
     }
     frame.setInt(1, frame.readableBytes() - HEAD_BYTES);
-    try {
-      return CompletableFuture.runAsync(() -> write(frame), writer);
-    } catch (RejectedExecutionException _) {
-      return CompletableFuture.completedFuture(null);
-    }
+    return socket.write(frame.nioBuffer());
   }
 
-  private void write(ByteBuf frame) {
-    try {
-      // Unlike the channel, the stream needs no direct buffer of the frame's size.
-      frame.readBytes(Channels.newOutputStream(channel), frame.readableBytes());
-    } catch (IOException _) {
-      // The reader gets the messages that have arrived, and then finds the link broken too.
-    }
+  /** Completes when the reader has handled all that the other end had sent before this call. */
+  CompletableFuture<Void> whenDrained() {
+    return socket.whenDrained();
   }
 
   /** Sends the question with a new number, and returns its answer. */
@@ -152,11 +134,6 @@ final class ChildLink {
 
   /** Closes the link, which ends the child. Idempotent. */
   void close() {
-    writer.shutdown();
-    try {
-      channel.close();
-    } catch (IOException _) {
-      // The descriptor is released in any case.
-    }
+    socket.close();
   }
 }

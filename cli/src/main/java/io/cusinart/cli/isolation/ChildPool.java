@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The child JVMs of a worker. A task takes an idle child of its kind, or else waits for the next
@@ -79,8 +80,12 @@ final class ChildPool implements ChildJvms {
   }
 
   @Override
-  public Reply run(Request.RunTask task, TaskContext context, ChildJvms.Attempt attempt) {
-    var run = new ChildRun(task, context, attempt, node.service(BlockService.class));
+  public Reply run(
+      Request.RunTask task,
+      TaskContext context,
+      ChildJvms.Attempt attempt,
+      ChildJvms.@Nullable Slice slice) {
+    var run = new ChildRun(task, context, attempt, slice, node.service(BlockService.class));
     try {
       // Well within the grace, so that the thread is not given up as stuck.
       Duration patience = execution.cancelGrace().dividedBy(2);
@@ -227,7 +232,7 @@ final class ChildPool implements ChildJvms {
             new ChildReport.Child(
                 each.pid(),
                 each.heapBytes,
-                each.runs().stream().map(run -> run.task.key().task().toString()).toList()))
+                each.runs().stream().map(run -> run.running().id().toString()).toList()))
         .toList();
   }
 }

@@ -11,8 +11,9 @@ import io.cusinart.core.serialization.Payload;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
-/** One task in a child JVM, as its worker sees it. Thread-safe. */
+/** One task or slice in a child JVM, as its worker sees it. Thread-safe. */
 final class ChildRun {
   final Request.RunTask task;
   final ChildJvms.Attempt attempt;
@@ -21,6 +22,8 @@ final class ChildRun {
   final CompletableFuture<Reply> last = new CompletableFuture<>();
 
   private final TaskContext context;
+  private final ChildJvms.@Nullable Slice slice;
+  private final SliceTimer timer = new SliceTimer();
   private final ResultTransfer result;
   private final Thread thread = Thread.currentThread();
   private volatile boolean waiting;
@@ -29,7 +32,11 @@ final class ChildRun {
    * Creates the run of the calling thread's task, with the locations of its inputs on this worker.
    */
   ChildRun(
-      Request.RunTask task, TaskContext context, ChildJvms.Attempt attempt, BlockService blocks) {
+      Request.RunTask task,
+      TaskContext context,
+      ChildJvms.Attempt attempt,
+      ChildJvms.@Nullable Slice slice,
+      BlockService blocks) {
     Origin origin = task.originOrNone();
     Payload inputs = origin.inputs();
     this.task =
@@ -48,7 +55,18 @@ final class ChildRun {
                 : origin.withInputs(new Payload(blocks.locateHere(inputs.bytes()))));
     this.context = context;
     this.attempt = attempt;
+    this.slice = slice;
     this.result = blocks.transferOf(task.key().task(), task.key().number());
+  }
+
+  /** Returns the request for the child that has taken this run. Must be called only once. */
+  Request.RunTask order() {
+    return slice == null ? task : slice.extend(task);
+  }
+
+  /** Returns the task, or the element that the slice has reached. */
+  TaskContext running() {
+    return slice == null ? context : slice.running();
   }
 
   long program() {
@@ -68,7 +86,11 @@ final class ChildRun {
   void onMessage(Object message, ClassLoader own) {
     switch (message) {
       case Reply.Reported(_, double fraction, String note) when fraction > 0 || !note.isEmpty() ->
-          context.progress(fraction, note);
+          running().progress(fraction, note);
+      case Reply.Partial _, Reply.WithWrites _ when slice != null -> {
+        timer.start();
+        slice.onResult((Reply) message);
+      }
       case Reply.Located place -> attempt.onLocated(place);
       case ChildMessage.Stored stored -> result.receive(stored.chunk());
       case ChildMessage.Decoded decoded -> onDecoded(decoded, own);
@@ -103,15 +125,19 @@ final class ChildRun {
    * Waits for the end of the task, and releases its slot while the task waits for nested ones.
    * Returns false after an interrupt.
    */
-  boolean await() {
+  boolean await(ChildLink link) {
     boolean released = false;
     try {
       while (!last.isDone() && !Thread.interrupted() && !context.cancelled()) {
-        if (waiting == released) {
-          LockSupport.park(this);
-        } else {
+        if (waiting != released) {
           released = !released;
           attempt.setWaiting(released);
+        } else if (slice != null && timer.takeExpiry()) {
+          // The running element is now the last one in the child too, and reports its progress.
+          var _ = link.send(new Request.Recall(task.key()));
+          slice.onOverdue();
+        } else {
+          timer.park(link);
         }
       }
       return last.isDone();

@@ -15,6 +15,8 @@ final class BatchCursor {
   private int started = 1;
   private int limit;
   private @Nullable Runnable recallListener;
+  private boolean deferring;
+  private @Nullable IntConsumer deferredRecall;
   private volatile @Nullable Timed slowest;
 
   BatchCursor(int elements) {
@@ -50,6 +52,10 @@ final class BatchCursor {
    * number of the others under the lock, so that its reply precedes the last reply of the batch.
    */
   synchronized void truncate(IntConsumer confirm) {
+    if (deferring) {
+      deferredRecall = confirm;
+      return;
+    }
     if (started < limit) {
       limit = started;
       confirm.accept(started);
@@ -59,7 +65,26 @@ final class BatchCursor {
     }
   }
 
-  /** Records the duration of an element. Only the thread of the batch may call this. */
+  /**
+   * Makes recalls wait, because a child JVM may start elements without asking. Returns the position
+   * behind the last element that may start.
+   */
+  synchronized int deferRecalls() {
+    deferring = started < limit;
+    return limit;
+  }
+
+  /** Carries out a recall that has waited, and lets later ones take effect at once. */
+  synchronized void resumeRecalls() {
+    IntConsumer confirm = deferredRecall;
+    deferring = false;
+    deferredRecall = null;
+    if (confirm != null) {
+      truncate(confirm);
+    }
+  }
+
+  /** Records the duration of an element. Only one thread at a time may call this. */
   void recordTime(int position, long nanos) {
     Timed before = slowest;
     if (before == null || nanos > before.nanos()) {

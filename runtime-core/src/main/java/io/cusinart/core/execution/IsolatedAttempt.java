@@ -14,14 +14,10 @@ import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
-import io.cusinart.core.protocol.Reply.Flaw;
 import io.cusinart.core.protocol.Request;
-import io.cusinart.core.serialization.BatchDecoder;
-import io.cusinart.core.serialization.BatchEncoder;
 import io.cusinart.core.serialization.Payload;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BiConsumer;
@@ -29,9 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs an attempt in {@link ChildJvms}, in place of its body. The worker decodes nothing, because
- * that would run the user's code. Each element of a batch is sent as a task of its own, so that the
- * end of a child concerns one input. The worker itself runs an input if its {@link SuspectPolicy}
- * says so. The public methods are thread-safe.
+ * that would run the user's code. A batch is run by an {@link IsolatedBatch}. The worker itself
+ * runs an input if its {@link SuspectPolicy} says so. The public methods are thread-safe.
  */
 final class IsolatedAttempt implements ChildJvms.Attempt {
   private static final String NO_CHILDREN =
@@ -44,6 +39,9 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   private volatile @Nullable Place place;
   private volatile boolean inChild;
   private boolean beganInWorker;
+  private long childNanos;
+
+  /** Guarded by this object. */
   private StateToken writes = StateToken.NONE;
 
   IsolatedAttempt(TaskAttempt attempt, TaskScope scope) {
@@ -138,11 +136,15 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
 
   private Optional<Reply> runInChildren() {
     TaskServices services = attempt.context().services();
+    Request.Elements elements = task.elements();
     ChildJvms children;
     try {
       children = (ChildJvms) services.byType().apply(ChildJvms.class);
     } catch (TaskRefusedException _) {
       inChild = services.scopes().get().isChildJvm();
+      if (inChild && elements != null) {
+        return Optional.of(new ChildSlice(attempt, elements).run());
+      }
       if (suspect == null) {
         services.scopes().get().warnProgram(attempt.program(), "isolation", NO_CHILDREN);
       }
@@ -158,10 +160,38 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
     }
     // The pool must add no threads for this wait, because each would need a further child.
     attempt.setFetching(true);
-    Request.Elements elements = task.elements();
     Reply last =
-        elements == null ? runOne(children, attempt, task.input()) : runAll(children, elements);
-    return Optional.of(Reply.WithWrites.of(last, writes));
+        elements == null
+            ? conclude(
+                children, attempt, task.input(), runInChild(children, attempt, task.input(), null))
+            : new IsolatedBatch(attempt, this, children, elements).run();
+    return Optional.of(addWrites(last));
+  }
+
+  /** Keeps the writes that a child's reply carries, and returns the reply without them. */
+  synchronized Reply takeWrites(Reply reply) {
+    if (reply instanceof Reply.WithWrites(Reply inner, StateToken token)) {
+      writes = writes.merge(token);
+      return inner;
+    }
+    return reply;
+  }
+
+  /** Returns a reply with all writes that the children have reported. */
+  synchronized Reply addWrites(Reply reply) {
+    return Reply.WithWrites.of(reply, writes);
+  }
+
+  /**
+   * Returns the durations up to now. The way to a child and back counts as time in the queue,
+   * because as run time it would keep the submitter from forming the batches that share it.
+   */
+  Reply.Timing timing() {
+    Reply.Timing own = attempt.timing();
+    long outside = own.ranNanos() - childNanos;
+    return beganInWorker || childNanos == 0 || outside <= 0
+        ? own
+        : new Reply.Timing(own.queuedNanos() + outside, childNanos, 0, own.waitedNanos());
   }
 
   private Reply notStarted(RuntimeException cause) {
@@ -172,73 +202,24 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
             .refused(Outcome.Reason.NO_ELIGIBLE_NODE, String.valueOf(cause.getMessage()));
   }
 
-  private Reply runAll(ChildJvms children, Request.Elements elements) {
-    int position = 0;
-    try (BatchDecoder inputs = attempt.context().codec().reader(task.input())) {
-      for (; attempt.cursor().start(position) && inputs.next(); position++) {
-        var element = new ElementContext(attempt, elements.indexOf(position));
-        attempt.cursor().setRecallListener(element::sendProgress);
-        long startNanos = System.nanoTime();
-        Reply reply = runOne(children, element, inputs.encoded());
-        long endNanos = System.nanoTime();
-        // The run time of the attempt excludes the wait for its first child.
-        long nanos = Math.min(endNanos - startNanos, endNanos - attempt.startedNanos());
-        attempt.cursor().recordTime(position, nanos);
-        Reply.Results results = resultsOf(reply, position);
-        if (results == null) {
-          return reply instanceof Reply.GivenUp ? new Reply.GivenUp(task.key(), true) : reply;
-        }
-        if (position == 0 && !results.flaws().isEmpty()) {
-          // The retry of the first element has the id of the batch, and must not wait for the rest.
-          var _ = attempt.recall();
-        }
-        var partial = new Reply.Partial(task.key(), results, attempt.timing());
-        attempt.tell(Reply.WithWrites.of(partial, writes));
-      }
-    }
-    var none = new Reply.Results(position, 0, Payload.EMPTY, List.of());
-    return new Reply.Finished(task.key(), none, attempt.timing(), null);
-  }
-
-  /** Returns null for a reply that ends the whole batch. */
-  private Reply.@Nullable Results resultsOf(Reply reply, int position) {
-    return switch (reply) {
-      case Reply.Completed done ->
-          new Reply.Results(
-              position,
-              1,
-              BatchEncoder.ofOne(done.result()),
-              List.of(),
-              done.reused() ? List.of(position) : List.of());
-      case Reply.Threw threw -> failed(position, threw.flaw().at(position));
-      case Reply.Unusable(_, String message) -> failed(position, new Flaw("", message, ""));
-      default -> null;
-    };
-  }
-
-  private Reply.Results failed(int position, Flaw flaw) {
-    attempt.context().services().scopes().get().recordFailedElement();
-    return new Reply.Results(position, 1, BatchEncoder.ofOne(Payload.EMPTY), List.of(flaw));
-  }
-
-  /** Runs one input, and returns its reply with the key and the durations of this attempt. */
-  private Reply runOne(ChildJvms children, TaskContext context, Payload input) {
+  /**
+   * Runs an input again if its policy asks for that after a child's reply. Returns its final reply,
+   * with the key and the durations of this attempt.
+   */
+  Reply conclude(ChildJvms children, TaskContext context, Payload input, Reply first) {
     AttemptKey key = task.key();
-    Reply reply = runInChild(children, context, input, task.memoryBytes());
+    Reply reply = first;
     if (suspect != null && suspect.needsLargerHeap(reply)) {
-      reply = runInChild(children, context, input, SuspectPolicy.memoryOfWorker());
+      reply = runInChild(children, context, input, null, SuspectPolicy.memoryOfWorker());
     }
     if (suspect != null && suspect.needsWorker(reply) && !attempt.cancelled()) {
       return runInWorker(context, input);
     }
     return switch (reply) {
       case Reply.Completed(_, Payload result, _, _, boolean reused) ->
-          new Reply.Completed(key, result, attempt.timing(), null, reused);
+          new Reply.Completed(key, result, timing(), null, reused);
       case Reply.Threw threw ->
-          attempt
-              .body()
-              .recordFailure(context.id(), input, threw.flaw())
-              .toReply(key, attempt.timing());
+          attempt.body().recordFailure(context.id(), input, threw.flaw()).toReply(key, timing());
       case Reply.Foreign(_, long identity, String text) -> new Reply.Foreign(key, identity, text);
       case Reply.Refused(_, var reason, String text, Duration delay) ->
           new Reply.Refused(key, reason, text, delay);
@@ -249,7 +230,18 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
     };
   }
 
-  private Reply runInChild(ChildJvms children, TaskContext context, Payload input, long memory) {
+  /** Runs an input and the slice that follows it, if any. Returns the last reply of the child. */
+  Reply runInChild(
+      ChildJvms children, TaskContext context, Payload input, ChildJvms.@Nullable Slice slice) {
+    return runInChild(children, context, input, slice, task.memoryBytes());
+  }
+
+  private Reply runInChild(
+      ChildJvms children,
+      TaskContext context,
+      Payload input,
+      ChildJvms.@Nullable Slice slice,
+      long memory) {
     if (suspect != null) {
       suspect.startWait(remainingNanos(), System.nanoTime());
     }
@@ -258,14 +250,18 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
       reply =
           attempt.cancelled()
               ? new Reply.GivenUp(task.key(), false)
-              : children.run(requestOf(context.id(), input, memory), context, this);
+              : takeWrites(
+                  children.run(requestOf(context.id(), input, memory), context, this, slice));
     } catch (RuntimeFailure | CancellationException failed) {
       reply = notStarted(failed);
     }
-    if (reply instanceof Reply.WithWrites(Reply inner, StateToken token)) {
-      writes = writes.merge(token);
-      reply = inner;
-    }
+    childNanos +=
+        switch (reply) {
+          case Reply.Completed done -> done.timing().ranNanos();
+          case Reply.Threw threw -> threw.timing().ranNanos();
+          case Reply.Finished finished -> finished.timing().ranNanos();
+          default -> 0;
+        };
     attempt.body().flushLines();
     return reply;
   }

@@ -4,6 +4,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -54,15 +55,45 @@ public interface ChildJvms {
     default void onLocated(Reply.Located place) {}
   }
 
+  /**
+   * Consecutive elements of a batch, which a child gets together. It reports its start and each
+   * result with a {@code Partial}, and stops after a failure or when its time is over. Its last
+   * reply is that of one element, or {@code Finished} if all that have run were reported.
+   */
+  interface Slice {
+    /**
+     * The time after which a child starts no further element. This long may a recall wait, and a
+     * result behind a slow element. The worker needs no reply from a child that hangs to know which
+     * elements will never start there.
+     */
+    Duration DURATION = Duration.ofMillis(10);
+
+    /** Adds the following elements to the request of the first, which a child has just taken. */
+    Request.RunTask extend(Request.RunTask first);
+
+    /** Handles a {@code Partial} of the child, which may carry writes. Does not block. */
+    void onResult(Reply reply);
+
+    /** Returns the element that follows the last result. */
+    TaskContext running();
+
+    /**
+     * Is called by the thread of the attempt when the child will start no element behind the
+     * running one.
+     */
+    void onOverdue();
+  }
+
   /** Tests if the worker has a user's plugin, whose objects and static fields a child lacks. */
   boolean hasUserPlugins();
 
   /**
-   * Runs a single task in a child JVM, and returns its last reply. Blocks until the task has ended
-   * or the calling thread is interrupted.
+   * Runs a task in a child JVM, and returns its last reply. Blocks until the task has ended or the
+   * calling thread is interrupted.
    *
    * @param context receives the progress of the task
+   * @param slice the elements that may follow the task; null if it runs alone
    * @throws RuntimeFailure if the task has not started, and cannot start on this worker
    */
-  Reply run(Request.RunTask task, TaskContext context, Attempt attempt);
+  Reply run(Request.RunTask task, TaskContext context, Attempt attempt, @Nullable Slice slice);
 }
