@@ -14,7 +14,7 @@ import java.util.function.Function;
 /** Divides the recalled elements of a batch into smaller batches. Stateless. */
 final class BatchSplitter {
   /** A part that is still too long is recalled and divided in turn. */
-  private static final int PARTS = 32;
+  static final int PARTS = 32;
 
   private BatchSplitter() {}
 

@@ -72,6 +72,18 @@ final class ClusterSlots implements JobWindow.Source {
     return count.window(blocking);
   }
 
+  /**
+   * Leaves a batch for every slot, in case the inputs wait. A limit below the slots thus allows no
+   * batch, by which a job could exceed it. A recalled batch must fall into single inputs.
+   */
+  @Override
+  public int maxBlockingBatch(long capacity) {
+    int slots = count.blocking();
+    return slots == 0
+        ? 1
+        : Math.clamp(Math.min(capacity, inFlight.mapLimit()) / slots, 1, BatchSplitter.PARTS);
+  }
+
   @Override
   public void removeWaiter(Runnable wake) {
     waiters.remove(wake);

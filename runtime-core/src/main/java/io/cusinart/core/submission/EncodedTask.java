@@ -73,6 +73,14 @@ public record EncodedTask(
     return elements > 0;
   }
 
+  /**
+   * Returns whether the elements of this batch share only their first attempt. Those of a blocking
+   * one may wait for each other, and a later attempt could not return any.
+   */
+  public boolean hasIndependentElements() {
+    return isBatch() && (options.retryFailures() || cost.blocking());
+  }
+
   boolean isShipped() {
     return origin != null && origin.build() != 0;
   }

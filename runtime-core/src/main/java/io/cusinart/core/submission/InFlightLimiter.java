@@ -224,8 +224,13 @@ final class InFlightLimiter {
   }
 
   private boolean isBelowMapLimit() {
+    return tasks.get() < mapLimit() && bytes.get() < maxBytes - maxBytes / 4;
+  }
+
+  /** Returns the number of tasks in flight at which a {@code map} waits. */
+  int mapLimit() {
     int most = maxTasks;
-    return tasks.get() < most - most / 4 && bytes.get() < maxBytes - maxBytes / 4;
+    return most - most / 4;
   }
 
   /** Measures the rates at which tasks are released. Must be called by one thread at a time. */

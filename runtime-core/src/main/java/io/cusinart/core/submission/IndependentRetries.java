@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Gives each input of a batch with {@link Options#retryFailures} attempts of its own. The inputs
- * share only their first attempt. One that needs another, because it has failed, was lost or is
- * hedged, continues as a batch of one, so that no other input can delay or fail it.
+ * Gives each input of a batch that blocks or has {@link Options#retryFailures} attempts of its own.
+ * The inputs share only their first attempt. One that needs another, because it has failed, was
+ * lost or is hedged, continues as a batch of one, so that no other input can delay or fail it.
  *
  * <p>Thread-safe. Methods that take a task need its lock. The caller must submit the returned
  * tasks.
@@ -33,7 +33,7 @@ record IndependentRetries(
   /** Returns whether the task must be separated before it gets a second attempt. */
   static boolean applyTo(PendingTask entry) {
     return entry.batch != null
-        && entry.task.options().retryFailures()
+        && entry.task.hasIndependentElements()
         && entry.batch.pending().count() > 1;
   }
 

@@ -6,10 +6,13 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.context.IndependenceHeader;
 import io.cusinart.core.protocol.Orders;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
@@ -19,6 +22,14 @@ import org.junit.jupiter.api.Timeout;
 final class RecalledBatchTest {
 
   private static final CountDownLatch BLOCKED = new CountDownLatch(1);
+
+  record Waits() implements DistributedComputation<String, String> {
+    @Override
+    public String execute(String input, TaskContext task) throws InterruptedException {
+      new CountDownLatch(1).await();
+      return input;
+    }
+  }
 
   record Reports() implements DistributedComputation<String, String> {
     @Override
@@ -32,9 +43,9 @@ final class RecalledBatchTest {
     }
   }
 
-  @Test
-  void theEarlierResultsAndTheProgressOfASlowElementAreSent() throws InterruptedException {
-    var replies = new LinkedBlockingQueue<Reply>();
+  private final LinkedBlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
+
+  private TaskAttempt attemptOf(Request.RunTask batch) {
     var load = new LoadReport(7, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, null);
     var context =
         new AttemptContext(
@@ -46,8 +57,39 @@ final class RecalledBatchTest {
             new LoadSampler(() -> load, () -> 0),
             () -> 0,
             () -> -1);
+    return new TaskAttempt(batch, replies::add, context, (_, _) -> {});
+  }
+
+  @Test
+  void aBlockingBatchReturnsTheElementsBehindOneThatWaitsWithoutBeingAsked()
+      throws InterruptedException {
+    Request.RunTask plain = Orders.order(1).bundling(new Waits(), List.of("a", "b", "c"));
+    var batch =
+        new Request.RunTask(
+            plain.key(),
+            plain.remainingNanos(),
+            0,
+            true,
+            plain.priority(),
+            plain.computation(),
+            plain.input(),
+            plain.elements(),
+            0,
+            Origin.NONE.withHeaders(IndependenceHeader.addTo(Map.of())));
+    TaskAttempt attempt = attemptOf(batch);
+    Thread body = Thread.startVirtualThread(attempt);
+    try {
+      assertThat(replies.take()).isEqualTo(new Reply.Recalled(batch.key(), 1));
+    } finally {
+      attempt.cancel();
+      body.join();
+    }
+  }
+
+  @Test
+  void theEarlierResultsAndTheProgressOfASlowElementAreSent() throws InterruptedException {
     Request.RunTask batch = Orders.order(1).bundling(new Reports(), List.of("a", "b", "slow", "d"));
-    var attempt = new TaskAttempt(batch, replies::add, context, (_, _) -> {});
+    TaskAttempt attempt = attemptOf(batch);
     Thread body = Thread.startVirtualThread(attempt);
     try {
       BLOCKED.await();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 final class IndependentRetriesTest extends SubmitterFixture {
 
   private static final Options RETRIED = Options.DEFAULT.withRetryOfFailures();
+  private static final ComputationCost TINY = ComputationCost.cpu(Duration.ofNanos(1_000));
 
   private final TaskBatch.Sink sink =
       new TaskBatch.Sink() {
@@ -49,9 +50,12 @@ final class IndependentRetriesTest extends SubmitterFixture {
 
   /** Sends a batch of three to worker A, and then adds worker B. */
   private PendingTask sendBatch(Options options) {
+    return sendBatch(options, TINY);
+  }
+
+  private PendingTask sendBatch(Options options, ComputationCost cost) {
     largeWorkers(A);
     Payload inputs = Orders.order(1).bundling(new Orders.Size(), List.of("a", "b", "c")).input();
-    ComputationCost cost = ComputationCost.cpu(Duration.ofNanos(1_000));
     PendingTask batch =
         tasks.createBatch(
             new EncodedTask("x", Payload.EMPTY, inputs, cost, options, 3),
@@ -85,6 +89,16 @@ final class IndependentRetriesTest extends SubmitterFixture {
         .isInstanceOfSatisfying(
             TaskOutcome.Failed.class,
             failed -> assertThat(failed.cause()).isInstanceOf(RuntimeFailure.NodesDied.class));
+  }
+
+  @Test
+  void lostBlockingInputsContinueSeparatelyBecauseTheyMayWaitForEachOther() {
+    sendBatch(Options.DEFAULT, TINY.asBlocking());
+
+    largeWorkers(B);
+    sweepAfter(Duration.ZERO);
+
+    assertSentSeparately();
   }
 
   @Test

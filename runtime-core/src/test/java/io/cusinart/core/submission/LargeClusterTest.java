@@ -58,6 +58,19 @@ final class LargeClusterTest {
   }
 
   @Test
+  void blockingBatchesLeaveOneForEverySlot() {
+    assertThat(submitter.tasks.jobWindows().maxBlockingBatch(Long.MAX_VALUE)).isLessThan(3);
+
+    submitter = new SteppedSubmitter(1);
+    JobWindow.Source windows = submitter.tasks.jobWindows();
+    int slots = submitter.kernel.execution().blockingThreads();
+    assertThat(
+            LongStream.of(8, 2L * slots - 1, 5L * slots, Long.MAX_VALUE)
+                .mapToObj(windows::maxBlockingBatch))
+        .containsExactly(1, 1, 5, BatchSplitter.PARTS);
+  }
+
+  @Test
   void twoWorkersHaveTheSmallestWindows() {
     submitter = new SteppedSubmitter(2);
 

@@ -21,6 +21,11 @@ public record JobWindow(int batches, int inputs, int streamInputs) {
      */
     JobWindow window(boolean blocking, Runnable wake);
 
+    /**
+     * Returns how many blocking inputs may form a batch in a job that may have this many in flight.
+     */
+    int maxBlockingBatch(long capacity);
+
     /** Forgets the action of a job that has ended. */
     void removeWaiter(Runnable wake);
   }
