@@ -39,7 +39,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -58,9 +57,6 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
   private final Optional<LoadedBuild> build;
   private final WorkerValues values = new WorkerValues();
   private final WorkerPools pools;
-
-  /** The elements of a slice share one report of their computation. */
-  private volatile @Nullable AttemptKey lastDecoded;
 
   private ChildMain(ChildLink link, ChildMessage.Setup setup) throws IOException {
     Config config =
@@ -189,14 +185,10 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
 
   @Override
   public void recordStart(RunningAttempt attempt) {
-    AttemptKey key = attempt.request().key();
-    if (key.equals(lastDecoded)) {
-      return;
-    }
-    lastDecoded = key;
     String type =
         TaskRecording.declaringClassOf(attempt.computationClass().orElseThrow()).getName();
-    link.send(new ChildMessage.Decoded(key, type, attempt.computation())).join();
+    link.send(new ChildMessage.Decoded(attempt.request().key(), type, attempt.computation()))
+        .join();
   }
 
   @Override

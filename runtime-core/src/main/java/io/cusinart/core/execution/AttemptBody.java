@@ -95,7 +95,7 @@ final class AttemptBody {
     computationClass = type;
     declaredName = name;
     if (isolated != null) {
-      context.services().scopes().get().recordStart(new RunningAttempt(attempt));
+      isolated.recordStart();
     }
   }
 

@@ -16,6 +16,8 @@ import java.util.List;
  * worker knows which element has caused it.
  */
 final class ChildSlice {
+  private static final Reply.Timing NO_TIME = new Reply.Timing(0, 0);
+
   private final TaskAttempt attempt;
   private final Request.Elements elements;
   private final ThreadStateSnapshot threadState = ThreadStateSnapshot.of(Thread.currentThread());
@@ -30,7 +32,7 @@ final class ChildSlice {
   Reply run() {
     var key = attempt.task().key();
     BatchCursor cursor = attempt.cursor();
-    attempt.tell(new Reply.Partial(key, noResults(), attempt.timing()));
+    attempt.tell(new Reply.Partial(key, noResults(), NO_TIME));
     long resultBytes = 0;
     try (BatchDecoder inputs = attempt.context().codec().reader(attempt.task().input())) {
       for (int position = 0; cursor.start(position) && inputs.next(); position++) {
@@ -52,7 +54,7 @@ final class ChildSlice {
     } finally {
       cursor.setRecallListener(null);
     }
-    return new Reply.Finished(key, noResults(), attempt.timing(), null);
+    return new Reply.Finished(key, noResults(), NO_TIME, null);
   }
 
   private Reply runElement(int position, Payload input) {
@@ -63,6 +65,8 @@ final class ChildSlice {
     }
     var element = new ElementContext(attempt, elements.indexOf(position));
     attempt.cursor().setRecallListener(element::sendProgress);
+    // Each reply has the run time of its own element, without the writes to the worker.
+    attempt.restartClock();
     return attempt.body().runInContext(element, input);
   }
 

@@ -39,9 +39,10 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   private volatile @Nullable Place place;
   private volatile boolean inChild;
   private boolean beganInWorker;
-  private long childNanos;
+  private boolean reportedToWorker;
 
-  /** Guarded by this object. */
+  // Guarded by this object.
+  private long childNanos;
   private StateToken writes = StateToken.NONE;
 
   IsolatedAttempt(TaskAttempt attempt, TaskScope scope) {
@@ -113,6 +114,17 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
     new AttemptLocator(attempt).report(located.frames().lines().toList(), located.timedOut());
   }
 
+  /** Records that the computation is known. A child tells its worker once, outside the run time. */
+  void recordStart() {
+    if (!reportedToWorker) {
+      attempt.context().services().scopes().get().recordStart(new RunningAttempt(attempt));
+      if (inChild) {
+        reportedToWorker = true;
+        attempt.restartClock();
+      }
+    }
+  }
+
   Optional<Place> place() {
     return Optional.ofNullable(place);
   }
@@ -168,11 +180,17 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
     return Optional.of(addWrites(last));
   }
 
-  /** Keeps the writes that a child's reply carries, and returns the reply without them. */
-  synchronized Reply takeWrites(Reply reply) {
-    if (reply instanceof Reply.WithWrites(Reply inner, StateToken token)) {
-      writes = writes.merge(token);
-      return inner;
+  /** Records the writes and the run time in a child's reply, and returns it without the writes. */
+  synchronized Reply recordReply(Reply reply) {
+    switch (reply) {
+      case Reply.WithWrites(Reply inner, StateToken token) -> {
+        writes = writes.merge(token);
+        return recordReply(inner);
+      }
+      case Reply.Completed done -> childNanos += done.timing().ranNanos();
+      case Reply.Threw threw -> childNanos += threw.timing().ranNanos();
+      case Reply.Partial partial -> childNanos += partial.timing().ranNanos();
+      default -> {}
     }
     return reply;
   }
@@ -186,7 +204,7 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
    * Returns the durations up to now. The way to a child and back counts as time in the queue,
    * because as run time it would keep the submitter from forming the batches that share it.
    */
-  Reply.Timing timing() {
+  synchronized Reply.Timing timing() {
     Reply.Timing own = attempt.timing();
     long outside = own.ranNanos() - childNanos;
     return beganInWorker || childNanos == 0 || outside <= 0
@@ -250,18 +268,11 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
       reply =
           attempt.cancelled()
               ? new Reply.GivenUp(task.key(), false)
-              : takeWrites(
+              : recordReply(
                   children.run(requestOf(context.id(), input, memory), context, this, slice));
     } catch (RuntimeFailure | CancellationException failed) {
       reply = notStarted(failed);
     }
-    childNanos +=
-        switch (reply) {
-          case Reply.Completed done -> done.timing().ranNanos();
-          case Reply.Threw threw -> threw.timing().ranNanos();
-          case Reply.Finished finished -> finished.timing().ranNanos();
-          default -> 0;
-        };
     attempt.body().flushLines();
     return reply;
   }

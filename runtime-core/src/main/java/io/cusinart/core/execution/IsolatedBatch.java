@@ -164,7 +164,7 @@ final class IsolatedBatch implements ChildJvms.Slice {
 
   @Override
   public synchronized void onResult(Reply reply) {
-    if (isolated.takeWrites(reply) instanceof Reply.Partial(_, Reply.Results one, _)
+    if (isolated.recordReply(reply) instanceof Reply.Partial(_, Reply.Results one, _)
         && one.count() > 0
         && inChild) {
       add(one);
