@@ -1,5 +1,6 @@
 package io.cusinart.core.internal.debug;
 
+import io.cusinart.api.Stages;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Prints the output of a client's tasks, each line with the name of its worker. Thread-safe. */
@@ -40,9 +40,9 @@ public final class OutputPrinter {
     workers.values().stream()
         .filter(each -> kernel.membership().now().member(each.incarnation()).isPresent())
         .map(each -> peers.call(each, OutputMessage.EMPTY, LAST_COUNT_TIMEOUT))
-        .map(reply -> reply.exceptionally(_ -> OutputMessage.EMPTY).toCompletableFuture())
+        .map(reply -> reply.exceptionally(_ -> OutputMessage.EMPTY))
         .toList()
-        .forEach(CompletableFuture::join);
+        .forEach(Stages::join);
     reportDropped();
   }
 
