@@ -74,12 +74,13 @@ final class ClusterSlots implements JobWindow.Source {
 
   /**
    * Leaves a batch for every slot, in case the inputs wait. A limit below the slots thus allows no
-   * batch, by which a job could exceed it. A recalled batch must fall into single inputs.
+   * batch, by which a job could exceed it. A recalled batch must fall into single inputs. The first
+   * window of a job is not batched, because its inputs may wait although earlier jobs did not.
    */
   @Override
-  public int maxBlockingBatch(long capacity) {
+  public int maxBlockingBatch(long capacity, long read) {
     int slots = count.blocking();
-    return slots == 0
+    return slots == 0 || read <= count.window(true).batches()
         ? 1
         : Math.clamp(Math.min(capacity, inFlight.mapLimit()) / slots, 1, BatchSplitter.PARTS);
   }

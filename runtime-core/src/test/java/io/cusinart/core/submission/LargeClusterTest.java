@@ -59,15 +59,17 @@ final class LargeClusterTest {
 
   @Test
   void blockingBatchesLeaveOneForEverySlot() {
-    assertThat(submitter.tasks.jobWindows().maxBlockingBatch(Long.MAX_VALUE)).isLessThan(3);
+    assertThat(submitter.tasks.jobWindows().maxBlockingBatch(Long.MAX_VALUE, 1_000_000))
+        .isLessThan(3);
 
     submitter = new SteppedSubmitter(1);
     JobWindow.Source windows = submitter.tasks.jobWindows();
     int slots = submitter.kernel.execution().blockingThreads();
     assertThat(
             LongStream.of(8, 2L * slots - 1, 5L * slots, Long.MAX_VALUE)
-                .mapToObj(windows::maxBlockingBatch))
+                .mapToObj(capacity -> windows.maxBlockingBatch(capacity, 1_000_000)))
         .containsExactly(1, 1, 5, BatchSplitter.PARTS);
+    assertThat(windows.maxBlockingBatch(Long.MAX_VALUE, JobWindow.SMALLEST.batches())).isOne();
   }
 
   @Test

@@ -22,9 +22,12 @@ public record JobWindow(int batches, int inputs, int streamInputs) {
     JobWindow window(boolean blocking, Runnable wake);
 
     /**
-     * Returns how many blocking inputs may form a batch in a job that may have this many in flight.
+     * Returns how many blocking inputs may form the next batch of a job.
+     *
+     * @param capacity number of inputs that the job may have in flight
+     * @param read number of inputs that it has read
      */
-    int maxBlockingBatch(long capacity);
+    int maxBlockingBatch(long capacity, long read);
 
     /** Forgets the action of a job that has ended. */
     void removeWaiter(Runnable wake);
