@@ -218,7 +218,8 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
   }
 
   @Override
-  public void flush() {
+  public CompletableFuture<Void> flush() {
     // The worker waits for the program before it passes on the reply.
+    return CompletableFuture.completedFuture(null);
   }
 }

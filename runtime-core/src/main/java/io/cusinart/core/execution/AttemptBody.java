@@ -371,14 +371,14 @@ final class AttemptBody {
       Stream.of(out, err).filter(Objects::nonNull).forEach(LineSplitter::finish);
       out = null;
       err = null;
-      output.flush();
+      attempt.replies.holdUntil(output.flush());
     }
   }
 
   /** Acts like {@link #flushOutput} for complete lines. May be called by any thread. */
   void flushLines() {
     Optional.ofNullable(writes).ifPresent(AttemptWrites::awaitHeldCalls);
-    Optional.ofNullable(scope.output()).ifPresent(TaskScope.Output::flush);
+    Optional.ofNullable(scope.output()).ifPresent(each -> attempt.replies.holdUntil(each.flush()));
   }
 
   /** Returns a task of this attempt; empty if the computation was not decoded. */

@@ -1,8 +1,10 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.api.Stages;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplyCodec;
 import io.cusinart.core.protocol.ReplySender;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -10,7 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the replies of one attempt in their order. A result is held until a second worker has the
- * attempt's writes to replicated state, while its thread goes on to other work. Thread-safe.
+ * attempt's writes to replicated state, and until the program has printed its output, while its
+ * thread goes on to other work. Thread-safe.
  */
 final class AttemptReplies {
   private static final Logger LOG = LoggerFactory.getLogger(AttemptReplies.class);
@@ -47,7 +50,7 @@ final class AttemptReplies {
   void send(Reply reply) {
     AttemptWrites writes = body.writesIfAny();
     if (writes == null) {
-      sender.tell(reply);
+      sendInOrder(reply);
     } else if (reply instanceof Reply.Partial) {
       sendResult(reply, writes, writes.whenReplicated());
     } else {
@@ -59,9 +62,41 @@ final class AttemptReplies {
   void sendLast(Reply reply) {
     AttemptWrites writes = body.writesIfAny();
     if (writes == null) {
-      sender.tell(reply);
+      sendInOrder(reply);
     } else {
       sendResult(reply, writes, writes.end());
+    }
+  }
+
+  /** Holds all later replies until a stage has completed, which it must do soon. */
+  void holdUntil(CompletableFuture<Void> condition) {
+    if (!condition.isDone()) {
+      append(condition, () -> {});
+    }
+  }
+
+  private void sendInOrder(Reply reply) {
+    if (sent.isDone()) {
+      sender.tell(reply);
+    } else if (sendAfter(NOW, reply) > MAX_HELD_BYTES && hasResults(reply)) {
+      awaitSent();
+    }
+  }
+
+  /** Other replies are small, and may come from threads that must not block. */
+  private static boolean hasResults(Reply reply) {
+    return reply instanceof Reply.WithWrites both
+        ? hasResults(both.reply())
+        : reply instanceof Reply.Completed
+            || reply instanceof Reply.Partial
+            || reply instanceof Reply.Finished;
+  }
+
+  private void awaitSent() {
+    try {
+      Stages.join(sent);
+    } catch (CancellationException _) {
+      // The attempt was cancelled, and produces no further results.
     }
   }
 

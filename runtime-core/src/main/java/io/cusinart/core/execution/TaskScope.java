@@ -3,6 +3,7 @@ package io.cusinart.core.execution;
 import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.serialization.TaskCodecs;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,10 @@ public record TaskScope(@Nullable Build build, String missingClassAdvice, @Nulla
     /** Sends a line, or counts it as dropped. Does not block. */
     void print(boolean error, String line);
 
-    /** Waits for a moment until the program has printed all earlier lines. */
-    void flush();
+    /**
+     * Sends all earlier lines. The result completes when the program has printed them, or after a
+     * moment. Blocks until then only if much text is waiting.
+     */
+    CompletableFuture<Void> flush();
   }
 }

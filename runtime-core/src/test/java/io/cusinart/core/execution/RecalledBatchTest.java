@@ -13,6 +13,7 @@ import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,19 @@ final class RecalledBatchTest {
       attempt.cancel();
       body.join();
     }
+  }
+
+  @Test
+  void resultsAreHeldUntilTheOutputIsPrintedWhileTheirThreadGoesOn() {
+    TaskAttempt attempt = attemptOf(Orders.order(1).bundling(new Reports(), List.of("a", "b")));
+    var printed = new CompletableFuture<Void>();
+    attempt.replies.holdUntil(printed);
+
+    attempt.run();
+    assertThat(replies).isEmpty();
+    printed.complete(null);
+
+    assertThat(replies).last().isInstanceOf(Reply.Finished.class);
   }
 
   @Test

@@ -32,7 +32,7 @@ final class OutputSender implements TaskScope.Output {
 
   private static final int MAX_BUFFERED_CHARS = 1 << 19;
 
-  /** So much text is sent without a delay, to keep room in the buffer. */
+  /** So much text is sent at once and makes a flush block, to keep room in the buffer. */
   private static final int SEND_AT_CHARS = MAX_BUFFERED_CHARS / 16;
 
   private static final long NANOS_PER_LINE = 1_000_000_000L / LINES_PER_SECOND;
@@ -84,7 +84,7 @@ final class OutputSender implements TaskScope.Output {
     emptyNanos = clock.getAsLong() - credit + NANOS_PER_LINE;
     lines.add(new OutputMessage.Line(error, line));
     bufferedChars += line.length();
-    if (bufferedChars >= SEND_AT_CHARS) {
+    if (isCrowded()) {
       var _ = sendAll();
     }
   }
@@ -95,17 +95,32 @@ final class OutputSender implements TaskScope.Output {
   }
 
   @Override
-  public void flush() {
+  public CompletableFuture<Void> flush() {
     CompletableFuture<Boolean> printed = requestFlush();
-    try {
-      var _ = Stages.join(printed.completeOnTimeout(false, MAX_FLUSH_NANOS, TimeUnit.NANOSECONDS));
-    } catch (CancellationException _) {
-      // The task was interrupted. Its lines are still sent.
+    if (printed.isDone()) {
+      return CompletableFuture.completedFuture(null);
     }
+    // The replies that wait for this stage must not be sent under the lock of this object.
+    CompletableFuture<Void> released =
+        printed
+            .completeOnTimeout(false, MAX_FLUSH_NANOS, TimeUnit.NANOSECONDS)
+            .thenAcceptAsync(_ -> {}, Thread::startVirtualThread);
+    if (isCrowded()) {
+      try {
+        Stages.join(released);
+      } catch (CancellationException _) {
+        // The task was interrupted. Its lines are still sent.
+      }
+    }
+    return released;
+  }
+
+  private synchronized boolean isCrowded() {
+    return bufferedChars >= SEND_AT_CHARS;
   }
 
   /**
-   * Returns the stage to wait for. Tasks wait neither for the count of dropped lines, nor for a
+   * Returns the stage to wait for. Results wait neither for the count of dropped lines, nor for a
    * program that is slow to print.
    */
   private synchronized CompletableFuture<Boolean> requestFlush() {

@@ -39,7 +39,7 @@ final class OutputSenderTest {
     IntStream.range(0, 15_000).forEach(n -> sender.print(false, "line " + n));
     nanos.addAndGet(1_000_000_000);
     IntStream.range(0, 5_000).forEach(n -> sender.print(true, "line " + n));
-    sender.flush();
+    var _ = sender.flush();
 
     assertThat(sentLines()).isEqualTo(OutputSender.BURST_LINES + OutputSender.LINES_PER_SECOND);
     assertThat(sent.stream().mapToLong(OutputMessage::dropped).sum())
@@ -55,7 +55,7 @@ final class OutputSenderTest {
     OutputSender sender = senderTo(CompletableFuture.failedFuture(unreachable));
 
     sender.print(false, "line");
-    sender.flush();
+    sender.flush().join();
     var _ = sender.sendAll();
 
     assertThat(OutputPrinter.describeDropped("a", sent.getLast()))
@@ -74,7 +74,7 @@ final class OutputSenderTest {
       if (n == 0) {
         timers.removeFirst().run();
       } else if (n > 1) {
-        sender.flush();
+        var _ = sender.flush();
       }
     }
     assertThat(sent).hasSize(1);
@@ -89,11 +89,27 @@ final class OutputSenderTest {
     OutputSender sender = senderTo(CompletableFuture.completedFuture(true));
 
     IntStream.range(0, 1_000).forEach(n -> sender.print(n % 2 == 0, "line " + n));
-    sender.flush();
+    var _ = sender.flush();
 
     assertThat(sent).hasSize(1);
     assertThat(sentLines()).isEqualTo(1_000);
     assertThat(timers).hasSize(1);
+  }
+
+  @Test
+  void tasksThatEndWhileAMessageIsInFlightShareTheNextOne() {
+    var reply = new CompletableFuture<Boolean>();
+    OutputSender sender = senderTo(reply);
+    var flushes = new ArrayList<CompletableFuture<Void>>();
+
+    for (int task = 0; task < 100; task++) {
+      sender.print(false, "line");
+      flushes.add(sender.flush());
+    }
+    reply.complete(true);
+    flushes.forEach(CompletableFuture::join);
+
+    assertThat(sent).map(message -> message.lines().size()).containsExactly(1, 99);
   }
 
   @Test
@@ -112,7 +128,7 @@ final class OutputSenderTest {
     OutputSender sender = senderTo(CompletableFuture.completedFuture(true));
 
     IntStream.range(0, 1_000).forEach(_ -> sender.print(false, "x".repeat(4_000)));
-    sender.flush();
+    var _ = sender.flush();
 
     assertThat(sentLines()).isEqualTo(1_000);
   }
@@ -121,12 +137,12 @@ final class OutputSenderTest {
   void aTaskWhoseLineWasDroppedSendsNothing() {
     OutputSender sender = senderTo(CompletableFuture.completedFuture(true));
     IntStream.range(0, OutputSender.BURST_LINES).forEach(_ -> sender.print(false, "line"));
-    sender.flush();
+    var _ = sender.flush();
     sent.clear();
 
     for (int task = 0; task < 100; task++) {
       sender.print(false, "line");
-      sender.flush();
+      var _ = sender.flush();
     }
     assertThat(sent).isEmpty();
 
