@@ -37,8 +37,8 @@ import java.util.stream.Stream;
  * #collectPartitions}, {@link #aggregate}, {@link #reduce}, {@link #count}, {@link #top}, {@link
  * #stream} or {@link #toList}. Each of them computes the dataset again, from its sources or the
  * last cached dataset. The steps between two shuffles form a <i>stage</i>, which is a job with one
- * task for each partition. The first failure cancels the rest, and is thrown as by {@link
- * ExecutionEngine#mapAll}.
+ * task for each partition, or for several small ones. The first failure cancels the rest, and is
+ * thrown as by {@link ExecutionEngine#mapAll}.
  *
  * <p><b>Partitions</b> are visible to {@link #mapPartitions}, {@link #collectPartitions}, {@link
  * #aggregate} and {@link #cache}, and then do not depend on the cluster. A stage without these may
@@ -221,9 +221,9 @@ public final class Dataset<T> implements AutoCloseable {
    * Returns this dataset with the number of partitions that all <i>later</i> operations by key
    * produce. By default they keep the number, up to 256; after a union or in a join, that of the
    * widest dataset. If the program cannot see the partitions, there is at least one for each thread
-   * of the cluster; beyond 64 threads, small data may get fewer. An operation throws {@link
-   * RuntimeFailure.Invalid} if the numbers of partitions before and after it have a product above
-   * 250,000; the default stays below that.
+   * of the cluster, and small data gets no more than a few for each; beyond 64 threads, it may get
+   * fewer. An operation throws {@link RuntimeFailure.Invalid} if the numbers of partitions before
+   * and after it have a product above 250,000; the default stays below that.
    *
    * @throws IllegalArgumentException unless {@code count} is 1 to 65,536
    */
@@ -355,7 +355,8 @@ public final class Dataset<T> implements AutoCloseable {
   /**
    * Starts to compute this dataset, and returns a dataset of the stored elements without waiting
    * for them. The workers keep them encoded, in memory or on disk, until the returned dataset is
-   * closed. A failure is thrown by the operations that read them.
+   * closed. Only a shuffle of many partitions waits briefly, to measure its first ones. A failure
+   * is thrown by the operations that read them.
    */
   public Dataset<T> cache() {
     return cache(new PartitionReaders.OfCache<T>());

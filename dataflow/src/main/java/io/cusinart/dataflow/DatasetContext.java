@@ -6,6 +6,7 @@ import io.cusinart.api.Delivery;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
+import io.cusinart.api.Options;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -17,6 +18,7 @@ import java.util.OptionalInt;
 record DatasetContext(
     ExecutionEngine engine,
     WorkerProbe probe,
+    CachePacks cachePacks,
     OptionalInt shufflePartitions,
     Optional<JobOptions> options,
     boolean isolated) {
@@ -26,12 +28,13 @@ record DatasetContext(
   }
 
   static DatasetContext of(ExecutionEngine engine, WorkerProbe probe) {
-    return new DatasetContext(engine, probe, OptionalInt.empty(), Optional.empty(), false);
+    return new DatasetContext(
+        engine, probe, new CachePacks(), OptionalInt.empty(), Optional.empty(), false);
   }
 
   DatasetContext withShufflePartitions(int count) {
     return new DatasetContext(
-        engine, probe, OptionalInt.of(Shuffle.checkCount(count)), options, isolated);
+        engine, probe, cachePacks, OptionalInt.of(Shuffle.checkCount(count)), options, isolated);
   }
 
   DatasetContext withOptions(JobOptions jobOptions) {
@@ -40,11 +43,12 @@ record DatasetContext(
       throw new IllegalArgumentException(
           "the tasks of a dataset cannot be delivered effectively once; remove the keys from the options");
     }
-    return new DatasetContext(engine, probe, shufflePartitions, Optional.of(jobOptions), isolated);
+    return new DatasetContext(
+        engine, probe, cachePacks, shufflePartitions, Optional.of(jobOptions), isolated);
   }
 
   DatasetContext asIsolated() {
-    return new DatasetContext(engine, probe, shufflePartitions, options, true);
+    return new DatasetContext(engine, probe, cachePacks, shufflePartitions, options, true);
   }
 
   /** Returns a stage as it is submitted. */
@@ -57,6 +61,7 @@ record DatasetContext(
     return new DatasetContext(
         engine,
         probe,
+        cachePacks,
         shufflePartitions.isPresent() ? shufflePartitions : other.shufflePartitions,
         options.or(other::options),
         isolated || other.isolated);
@@ -64,6 +69,14 @@ record DatasetContext(
 
   JobOptions jobOptions() {
     return options.orElse(JobOptions.DEFAULT);
+  }
+
+  /**
+   * Tests whether one task may compute several partitions. Options and isolation apply to a task,
+   * and the program has chosen them for one partition. Blocks.
+   */
+  boolean mayPack() {
+    return !isolated && jobOptions().tasks().equals(Options.DEFAULT) && probe.knowPackReader();
   }
 
   /** Returns the capacity of the workers that may run the tasks. Blocks. */

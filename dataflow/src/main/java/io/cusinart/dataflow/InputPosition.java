@@ -1,5 +1,6 @@
 package io.cusinart.dataflow;
 
+import io.cusinart.api.Shared;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.ControlCharacters;
 import io.cusinart.api.internal.FailedInputException;
@@ -89,6 +90,13 @@ final class InputPosition {
     return count == 0
         ? "in " + names.nameSource(source)
         : "after reading " + names.nameElement(source, count, element, task);
+  }
+
+  /** Names a source of {@link Dataset#read}, or a partition of a cache. */
+  static String nameSource(Partition partition) {
+    return partition.source() instanceof Shared<?>
+        ? partition.toString()
+        : new OfSource().nameSource(partition.source());
   }
 
   /** Returns the {@code toString} of a value as one line of a limited length. */

@@ -9,7 +9,7 @@ import java.util.List;
  * The sizes of consecutive partitions, compared with the usual work of one task. Immutable.
  *
  * @param packs the numbers of consecutive partitions that one task may compute
- * @param maxPieces the number of tasks that would share the largest partition if it were hidden
+ * @param maxPieces the number of tasks whose usual work the largest task may have to do
  */
 record Layout(List<Integer> packs, int maxPieces) {
 
@@ -21,6 +21,11 @@ record Layout(List<Integer> packs, int maxPieces) {
     return new Layout(Collections.nCopies(partitions, 1), 1);
   }
 
+  /** Returns the layout of packs whose tasks get the time of all their partitions. */
+  static Layout ofPacks(List<Integer> packs) {
+    return new Layout(List.copyOf(packs), Collections.max(packs));
+  }
+
   static Layout concat(List<Layout> layouts) {
     return new Layout(
         layouts.stream().flatMap(each -> each.packs.stream()).toList(),
@@ -29,6 +34,11 @@ record Layout(List<Integer> packs, int maxPieces) {
 
   int partitions() {
     return packs.stream().mapToInt(Integer::intValue).sum();
+  }
+
+  /** Returns the same layout for partitions that each have the data of this many usual ones. */
+  Layout withPieces(int count) {
+    return new Layout(packs, count);
   }
 
   /** Gives a partition that is not divided the default timeouts of all its pieces. */

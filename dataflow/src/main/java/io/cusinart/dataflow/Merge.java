@@ -38,6 +38,11 @@ record Merge(int mappers, int wanted) {
   /** Returns the number of mergers for one side, whose mappers have stored these bytes. */
   int mergersOf(int sideMappers, double bytes) {
     int most = Math.clamp((long) MAX_MERGERS * sideMappers / mappers, 1, sideMappers);
+    return mergersFor(bytes, most);
+  }
+
+  /** Returns the number of mergers for data of this size, up to a limit. */
+  static int mergersFor(double bytes, int most) {
     return (int) Math.clamp(Math.ceil(bytes / BYTES_PER_MERGER), 1, most);
   }
 

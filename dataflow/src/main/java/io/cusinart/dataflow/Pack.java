@@ -25,6 +25,11 @@ record Pack(List<Partition> partitions) implements Target.Located {
     return tasks;
   }
 
+  /** Returns the partitions of a task's input, which is one of those of {@link #group}. */
+  static List<Partition> partitionsOf(Partition input) {
+    return input.source() instanceof Pack pack ? pack.partitions : List.of(input);
+  }
+
   @Override
   public List<NodeId> holders() {
     return located()

@@ -48,7 +48,8 @@ final class Shuffle implements Plan.Input {
     this.requested = requested;
     this.site = site;
     Extent tunedMappers = extentOfSides(Plan.Input::tuned);
-    this.tuned = Extent.of(countReducers(tunedMappers.partitions(), defaultAfter(tunedMappers)));
+    int most = countReducers(tunedMappers.partitions(), defaultAfter(tunedMappers));
+    this.tuned = new Extent(most, most, requested.orElse(Math.min(most, tunedMappers.needed())));
     Extent mappers = extentOfSides(Plan.Input::declared);
     int reducers = requested.orElse(defaultAfter(mappers));
     this.tooWideAsDeclared = (long) mappers.partitions() * reducers > MAX_PARTS;
@@ -114,6 +115,10 @@ final class Shuffle implements Plan.Input {
   /** Returns the number of reducers that the limit of parts allows. */
   static int maxReducersAfter(long mappers) {
     return Math.clamp(MAX_PARTS / mappers, 1, MAX_REDUCERS);
+  }
+
+  boolean isByKey() {
+    return routing == Routing.BY_KEY;
   }
 
   boolean hasRequestedCount() {

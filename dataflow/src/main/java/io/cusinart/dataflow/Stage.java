@@ -10,10 +10,12 @@ import io.cusinart.api.internal.Concatenation;
 import io.cusinart.api.internal.Partitioned;
 import io.cusinart.api.internal.Recomputable;
 import io.cusinart.dataflow.Dataset.PartitionFunction;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,11 +50,16 @@ record Stage<R>(
   }
 
   @SuppressWarnings("unchecked") // A copy has the class of the original.
-  private static <T> T copyOf(T value, Consumer<Object> onFullCopy, TaskContext task) {
+  static <T> T copyOf(T value, Consumer<Object> onFullCopy, TaskContext task) {
     return (T) task.service(ComputationCopier.class).unusedCopyOf(value, onFullCopy);
   }
 
-  private R compute(Partition partition, TaskContext task) throws Exception {
+  /** Uses the functions of this object, which no partition must have used before. */
+  R compute(Partition partition, TaskContext task) throws Exception {
+    int boundary = findBoundary();
+    if (boundary >= 0) {
+      return computeSources(partition, boundary, task);
+    }
     if (partition.source() instanceof Pack pack) {
       return computePack(partition.index(), pack, task);
     }
@@ -80,8 +87,49 @@ record Stage<R>(
     }
     int count = separate;
     Stream<Object> elements =
-        Concatenation.of(pack.partitions().iterator(), each -> open(count, each, task));
-    for (PartitionFunction<Object, Stream<Object>> step : steps.subList(separate, steps.size())) {
+        Concatenation.of(
+            pack.partitions().iterator(),
+            each -> open(count, UnaryOperator.identity(), each, task));
+    return finishPack(index, elements, separate, task);
+  }
+
+  /** Returns the index of the {@link PackReader.Boundary} among the steps, or -1. */
+  private int findBoundary() {
+    int index = steps.size() - 1;
+    while (index >= 0 && !(steps.get(index) instanceof PackReader.Boundary)) {
+      index--;
+    }
+    return index;
+  }
+
+  /** Computes a pack of a {@link PackReader}, which may be a single source. */
+  private R computeSources(Partition partition, int boundary, TaskContext task) throws Exception {
+    var entries =
+        new PackReader(
+            Pack.partitionsOf(partition),
+            (each, onElement) -> open(boundary, first -> first.reporting(onElement), each, task),
+            // Unlike Whole, this sink checks the keys, and so a bad one names its source.
+            copyOf(this, _ -> {}, task).withFirstSteps(boundary, new ByKey(1)),
+            ((PackReader.Boundary) steps.get(boundary)).timeout(),
+            task);
+    return finishPack(partition.index(), entries.entries(), boundary, task);
+  }
+
+  private Stage<Parts<Object>> withFirstSteps(int count, Store store) {
+    return new Stage<>(computationName, reader, List.copyOf(steps.subList(0, count)), store);
+  }
+
+  /** Returns a stage for this worker only, which reports each element before its last step. */
+  private Stage<R> reporting(Runnable onElement) {
+    var all = new ArrayList<>(steps);
+    all.add(all.size() - 1, (_, elements, _) -> elements.peek(_ -> onElement.run()));
+    return new Stage<>(computationName, reader, all, sink);
+  }
+
+  private R finishPack(int index, Stream<Object> input, int firstStep, TaskContext task)
+      throws Exception {
+    Stream<Object> elements = input;
+    for (PartitionFunction<Object, Stream<Object>> step : steps.subList(firstStep, steps.size())) {
       elements = step.apply(index, elements, task);
     }
     return sink.apply(index, elements, task);
@@ -89,15 +137,17 @@ record Stage<R>(
 
   /** The partition is copied too, because that of a union has functions. */
   @SuppressWarnings("unchecked") // A checked exception keeps its class, as without a pack.
-  private <X extends Exception> Stream<?> open(int stepCount, Partition partition, TaskContext task)
+  private <X extends Exception> Stream<?> open(
+      int stepCount,
+      UnaryOperator<Stage<Parts<Object>>> adapt,
+      Partition partition,
+      TaskContext task)
       throws X {
     Steps.checkInterrupt();
-    Stage<R> own = ownCopy(partition, task);
-    var first =
-        new Stage<>(computationName, own.reader, own.steps.subList(0, stepCount), new Whole());
+    Stage<Parts<Object>> first = ownCopy(partition, task).withFirstSteps(stepCount, new Whole());
     Partition input = copyOf(partition, _ -> {}, task);
     try {
-      return first.compute(input, task).elements();
+      return adapt.apply(first).compute(input, task).elements();
     } catch (Exception thrown) { // from the program's reader
       throw (X) thrown;
     }

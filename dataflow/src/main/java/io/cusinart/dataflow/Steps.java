@@ -113,6 +113,12 @@ final class Steps {
     return step instanceof FlatMapping<?, ?> || seesPartition(step);
   }
 
+  /** Tests whether a step appends a summary of the {@link KeyTypes}. */
+  static boolean addsSummary(PartitionFunction<?, ?> step) {
+    return step instanceof Summarizing<?>
+        || (step instanceof PartitionMapping<?, ?> && !seesPartition(step));
+  }
+
   /** Returns what remains of a step without its summary of the {@link KeyTypes}. */
   static Stream<PartitionFunction<Object, Stream<Object>>> withoutSummary(
       PartitionFunction<Object, Stream<Object>> step) {

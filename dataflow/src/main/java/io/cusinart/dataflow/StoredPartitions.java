@@ -7,14 +7,20 @@ import io.cusinart.api.Shared;
 import io.cusinart.api.SharedResult;
 import io.cusinart.api.Stages;
 import io.cusinart.api.TaskHandle;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class StoredPartitions implements AutoCloseable {
 
   private final List<SharedResult<Parts<Object>>> results;
+  private volatile Optional<List<Long>> sizes = Optional.empty();
 
   StoredPartitions(List<SharedResult<Parts<Object>>> results) {
     this.results = List.copyOf(results);
@@ -30,6 +37,11 @@ final class StoredPartitions implements AutoCloseable {
 
   int count() {
     return results.size();
+  }
+
+  /** Returns the results of both objects, which must no longer be used. */
+  StoredPartitions followedBy(StoredPartitions later) {
+    return new StoredPartitions(Stream.concat(results.stream(), later.results.stream()).toList());
   }
 
   /** Returns the part with this index of each result. */
@@ -42,15 +54,74 @@ final class StoredPartitions implements AutoCloseable {
    * Merge#UNKNOWN_BYTES} at once, and leaves the failure to the readers. Blocks.
    */
   double awaitBytes() {
-    var failure = new CompletableFuture<Double>();
-    var sizes = new ArrayList<CompletionStage<Double>>();
+    return awaitBytes(new CompletableFuture<>());
+  }
+
+  /** Like {@link #awaitBytes()}, but the size is also unknown when this time has passed. */
+  double awaitBytes(Duration limit) {
+    var timeout = new CompletableFuture<Double>();
+    try {
+      return awaitBytes(
+          timeout.completeOnTimeout(Merge.UNKNOWN_BYTES, limit.toMillis(), TimeUnit.MILLISECONDS));
+    } finally {
+      timeout.cancel(false);
+    }
+  }
+
+  private double awaitBytes(CompletableFuture<Double> failure) {
+    var bytes = new ArrayList<CompletionStage<Double>>();
     for (SharedResult<?> each : results) {
-      sizes.add(each.task().outcome().thenApply(outcome -> bytesOf(outcome, failure)));
+      bytes.add(each.task().outcome().thenApply(outcome -> bytesOf(outcome, failure)));
     }
     // A stage that is derived from a task's lets a waiting parent give up its thread.
-    return sizes.stream()
-        .mapToDouble(each -> Stages.join(each.applyToEither(failure, bytes -> bytes)))
+    return bytes.stream()
+        .mapToDouble(each -> Stages.join(each.applyToEither(failure, size -> size)))
         .sum();
+  }
+
+  /** Returns the encoded size of each result, if all tasks have completed. */
+  Optional<List<Long>> findSizes() {
+    if (sizes.isEmpty()) {
+      List<Long> known = completed().map(Outcome.Completed::value).toList();
+      sizes = Optional.of(known).filter(_ -> known.size() == results.size());
+    }
+    return sizes;
+  }
+
+  /** Like {@link #findSizes}, when all tasks have completed or one has failed. Blocks. */
+  Optional<List<Long>> awaitSizes() {
+    if (findSizes().isEmpty()) {
+      var _ = awaitBytes();
+    }
+    return findSizes();
+  }
+
+  /** Passes on the sum of the run times of the tasks, if and when all of them complete. */
+  void onRunTime(Consumer<Duration> action) {
+    var open = new AtomicInteger(results.size());
+    var nanos = new AtomicLong();
+    for (SharedResult<?> each : results) {
+      var _ =
+          each.task()
+              .outcome()
+              .thenAccept(outcome -> {
+                outcome.receipt().attempts().forEach(run -> nanos.addAndGet(run.ran().toNanos()));
+                if (outcome instanceof Outcome.Completed && open.decrementAndGet() == 0) {
+                  action.accept(Duration.ofNanos(nanos.get()));
+                }
+              });
+    }
+  }
+
+  private Stream<Outcome.Completed<Long>> completed() {
+    return results.stream()
+        .map(each -> each.task().outcome().toCompletableFuture())
+        .filter(CompletableFuture::isDone)
+        .mapMulti((outcome, next) -> {
+          if (outcome.join() instanceof Outcome.Completed<Long> completed) {
+            next.accept(completed);
+          }
+        });
   }
 
   private static double bytesOf(Outcome<Long> outcome, CompletableFuture<Double> failure) {

@@ -13,4 +13,9 @@ interface WorkerProbe {
   default boolean zoneRulesDiffer() {
     return false;
   }
+
+  /** Tests if all workers have {@link PackReader} and {@link PackedStage}. Blocks. */
+  default boolean knowPackReader() {
+    return true;
+  }
 }

@@ -38,7 +38,7 @@ final class PlannerTest {
   }
 
   private static Optional<Merge> lastMergeOf(Plan plan, int threads) {
-    var planner = new Planner(plan, HIDDEN, threads);
+    var planner = new Planner(plan, HIDDEN, threads, () -> true);
     return planner.mergeOf(planner.shuffles().getLast());
   }
 
@@ -70,12 +70,10 @@ final class PlannerTest {
 
   /** Returns the mappers and reducers of each shuffle. */
   private static List<String> tasksOf(Plan plan, int threads) {
-    var planner = new Planner(plan, HIDDEN, threads);
+    var planner = new Planner(plan, HIDDEN, threads, () -> true);
     var tasks = new ArrayList<String>();
     for (Shuffle each : planner.shuffles()) {
-      Layout layout =
-          Layout.concat(each.sides().stream().map(side -> planner.layoutOf(side, HIDDEN)).toList());
-      int mappers = planner.packsMappersOf(each) ? layout.packs().size() : layout.partitions();
+      int mappers = planner.mappersOf(each).stream().mapToInt(Planner.Mappers::count).sum();
       tasks.add(mappers + "x" + planner.reducersOf(each));
     }
     return tasks;
@@ -139,7 +137,7 @@ final class PlannerTest {
 
   @Test
   void aSourceThatIsReadLaterIsNoticed() {
-    var planner = new Planner(join(twoShuffles(listed(8)), listed(8)), HIDDEN, 1_024);
+    var planner = new Planner(join(twoShuffles(listed(8)), listed(8)), HIDDEN, 1_024, () -> true);
 
     assertThat(planner.shuffles().stream().map(planner::hasSourcesAfter))
         .containsExactly(true, true, false);
@@ -164,7 +162,7 @@ final class PlannerTest {
   @Test
   void anUndividedTableGetsTheDefaultTimeoutsOfItsPieces() {
     Plan table = files(3, 1, 3);
-    var planner = new Planner(table, VISIBLE, 1);
+    var planner = new Planner(table, VISIBLE, 1, () -> true);
     Options chosen = Options.DEFAULT.withTimeout(Duration.ofSeconds(9));
 
     assertThat(planner.layoutOf(table, VISIBLE).withTimeForPieces(Options.DEFAULT).timeout())
@@ -184,7 +182,10 @@ final class PlannerTest {
         Plan plan = derive(plans, random);
         plans.add(plan);
         for (int threads : List.of(1, 7, 2_000)) {
-          assertThat(new Planner(plan, VISIBLE, threads).layoutOf(plan, VISIBLE).partitions())
+          assertThat(
+                  new Planner(plan, VISIBLE, threads, () -> true)
+                      .layoutOf(plan, VISIBLE)
+                      .partitions())
               .isEqualTo(plan.input().declared().partitions());
         }
       }
