@@ -28,6 +28,9 @@ record Narrowing(List<Mappers> sides, int threads, boolean visible, int fewest, 
   /** A part costs about as much as another pass over this much data. */
   private static final int BYTES_PER_PART = 256;
 
+  /** Copying the elements of such a source costs no more than a task. */
+  private static final int SMALL_SOURCE_BYTES = 32 << 10;
+
   /** Balances reducers that are uneven. */
   private static final int REDUCERS_PER_THREAD = 2;
 
@@ -35,7 +38,7 @@ record Narrowing(List<Mappers> sides, int threads, boolean visible, int fewest, 
   private static final double BYTES_PER_REDUCER = 4 << 20;
 
   /**
-   * Returns the rules, unless they could save at most half of the reducers.
+   * Returns the rules, unless they could save at most half of the reducers, and no mappers.
    *
    * @param needed as in {@link Extent}
    */
@@ -51,8 +54,12 @@ record Narrowing(List<Mappers> sides, int threads, boolean visible, int fewest, 
             .max()
             .orElse(0);
     int fewest = Math.max(cheap, Math.max(needed, unsampled));
-    return 2L * fewest < reducers && sides.stream().anyMatch(each -> isSampled(each, threads))
-        ? Optional.of(new Narrowing(sides, threads, visible, fewest, reducers))
+    boolean mayGain =
+        sides.stream()
+            .filter(each -> isSampled(each, threads))
+            .anyMatch(each -> 2L * fewest < reducers || each.packsIfSmall().isPresent());
+    return mayGain
+        ? Optional.of(new Narrowing(sides, threads, visible, Math.min(fewest, reducers), reducers))
         : Optional.empty();
   }
 
@@ -71,15 +78,28 @@ record Narrowing(List<Mappers> sides, int threads, boolean visible, int fewest, 
     return visible ? most : reducersFor(predictBytes(sampleBytes), fewest, most);
   }
 
+  /** Returns the mappers of a side, the first of which are those of the sample. */
+  Mappers mappersOf(int side, List<Double> sampleBytes) {
+    return sides
+        .get(side)
+        .packsIfSmall()
+        .filter(_ -> sampleOf(side) > 0 && sampleBytes.get(side) / threads < SMALL_SOURCE_BYTES)
+        .map(packs -> new Mappers(packs, Packing.WATCHED))
+        .orElse(sides.get(side));
+  }
+
   /** Tests whether the later mappers of a side, too, store one part for the mergers. */
   boolean mergesAll(int side, List<Double> sampleBytes) {
-    double parts = (double) sides.get(side).count() * most;
-    return visible && sampleOf(side) > 0 && predictBytes(sampleBytes) < BYTES_PER_PART * parts;
+    double parts = (double) mappersOf(side, sampleBytes).count() * most;
+    return visible
+        && 2L * fewest < most
+        && sampleOf(side) > 0
+        && predictBytes(sampleBytes) < BYTES_PER_PART * parts;
   }
 
   /** Tests whether the data may need all its reducers. */
   boolean isLargeOrLate(List<Double> sampleBytes) {
-    return reducersFor(predictBytes(sampleBytes), fewest, most) == most;
+    return predictBytes(sampleBytes) >= most * BYTES_PER_REDUCER;
   }
 
   private double predictBytes(List<Double> sampleBytes) {

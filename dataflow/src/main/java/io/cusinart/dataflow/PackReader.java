@@ -6,7 +6,9 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.dataflow.Dataset.PartitionFunction;
 import java.time.Duration;
+import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,9 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Reads the sources of one of the {@link SourcePacks} or {@link CachePacks} in order. A second
- * thread watches the progress. If that is slow, it <i>spreads</i> the unread sources over the
- * cluster as nested tasks. Either way each source is read once, and the entries are the same. Used
- * once.
+ * thread watches the progress. If that is slow, it <i>spreads</i> the next sources over the cluster
+ * as nested tasks. Either way each source is read once, and the entries are the same. Used once.
  */
 final class PackReader {
 
@@ -28,6 +29,9 @@ final class PackReader {
 
   /** Likewise for an element, which a nested task may have to store and the pack to fetch. */
   private static final long NANOS_PER_ELEMENT = 50_000;
+
+  /** Keeps spreading cheap if the cause was a pause of the worker, and not a slow source. */
+  private static final int MAX_SPREAD_SOURCES = 32;
 
   /** Computes a source on the calling thread. */
   interface Opener {
@@ -47,6 +51,20 @@ final class PackReader {
     }
   }
 
+  /**
+   * Copies the values that may change. Those of a nested task have other objects in common than
+   * those that were read here, and a pack that is computed again must store the same bytes.
+   */
+  record Copying() implements PartitionFunction<Map.Entry<?, ?>, Stream<Map.Entry<?, ?>>> {
+    @Override
+    public Stream<Map.Entry<?, ?>> apply(
+        int index, Stream<Map.Entry<?, ?>> entries, TaskContext task) {
+      var snapshots = new Snapshots(task);
+      return entries.map(
+          each -> new SimpleImmutableEntry<>(each.getKey(), snapshots.of(each.getValue())));
+    }
+  }
+
   private final List<Partition> sources;
   private final Opener opener;
   private final Stage<Parts<Object>> nested;
@@ -59,8 +77,9 @@ final class PackReader {
   private long passedEntries;
 
   // Guarded by this object.
-  private int opened;
-  private long openedNanos = System.nanoTime();
+  private int started;
+  private Optional<Partition> current = Optional.empty();
+  private long currentSinceNanos;
   private Optional<StoredPartitions> spread = Optional.empty();
   private boolean ended;
   private boolean timedOut;
@@ -92,24 +111,25 @@ final class PackReader {
     Thread reader = Thread.currentThread();
     Thread.ofVirtual().name("dataset-pack").start(() -> watch(reader));
     try {
-      readHere(next);
-      findSpread().ifPresent(rest -> passOn(rest.drain(), next));
+      for (Optional<Partition> each = startSource(); each.isPresent(); each = startSource()) {
+        readHere(each.get(), next);
+        findSpread().ifPresent(later -> passOn(later.drain(), next));
+      }
     } finally {
+      endWatch();
       findSpread().ifPresent(StoredPartitions::close);
     }
   }
 
-  private void readHere(Consumer<Object> next) {
+  private void readHere(Partition source, Consumer<Object> next) {
     try {
-      for (Optional<Partition> each = takeSource(); each.isPresent(); each = takeSource()) {
-        long before = passedEntries;
-        passOn(opener.open(each.get(), () -> earn(NANOS_PER_ELEMENT)), next);
-        earn(NANOS_PER_SOURCE);
-        onSourceRead(passedEntries - before);
-      }
+      long before = passedEntries;
+      passOn(opener.open(source, () -> earn(NANOS_PER_ELEMENT)), next);
+      earn(NANOS_PER_SOURCE);
+      onSourceRead(passedEntries - before);
     } finally {
       // A timeout replaces the exception that its interrupt has caused.
-      endWatch();
+      endSource(source);
     }
   }
 
@@ -126,18 +146,27 @@ final class PackReader {
     earnedNanos.setOpaque(earnedNanos.getPlain() + nanos);
   }
 
-  private synchronized Optional<Partition> takeSource() {
-    if (timedOut || spread.isPresent() || opened == sources.size()) {
-      return Optional.empty();
-    }
-    openedNanos = System.nanoTime();
-    return Optional.of(sources.get(opened++));
+  private synchronized Optional<Partition> startSource() {
+    spread = Optional.empty();
+    current = started < sources.size() ? Optional.of(sources.get(started++)) : Optional.empty();
+    currentSinceNanos = System.nanoTime();
+    return current;
   }
 
   /** A large source never looks slow, but those like it are cheap to spread if it has shrunk. */
   private synchronized void onSourceRead(long entries) {
-    if (System.nanoTime() - openedNanos > INTERVAL.toNanos() + entries * NANOS_PER_ELEMENT) {
-      spreadUnread();
+    if (System.nanoTime() - currentSinceNanos > INTERVAL.toNanos() + entries * NANOS_PER_ELEMENT) {
+      spreadNext();
+    }
+  }
+
+  private synchronized void endSource(Partition source) {
+    current = Optional.empty();
+    if (timedOut) {
+      var _ = Thread.interrupted();
+      throw new RuntimeFailure.Invalid(
+          "%s has not been processed within %s s; raise the timeout with withJobOptions"
+              .formatted(InputPosition.nameSource(source), timeout.toSeconds()));
     }
   }
 
@@ -148,12 +177,6 @@ final class PackReader {
   private synchronized void endWatch() {
     ended = true;
     notifyAll();
-    if (timedOut) {
-      var _ = Thread.interrupted();
-      throw new RuntimeFailure.Invalid(
-          "%s has not been processed within %s s; raise the timeout with withJobOptions"
-              .formatted(InputPosition.nameSource(sources.get(opened - 1)), timeout.toSeconds()));
-    }
   }
 
   private synchronized void watch(Thread reader) {
@@ -161,7 +184,7 @@ final class PackReader {
       while (!ended && !timedOut) {
         long before = earnedNanos.getOpaque();
         wait(INTERVAL.toMillis());
-        if (!ended && opened > 0) {
+        if (current.isPresent()) {
           check(reader, earnedNanos.getOpaque() - before);
         }
       }
@@ -171,22 +194,24 @@ final class PackReader {
   }
 
   private void check(Thread reader, long progressNanos) {
-    if (System.nanoTime() - openedNanos > timeout.toNanos()) {
+    if (System.nanoTime() - currentSinceNanos > timeout.toNanos()) {
       timedOut = true;
       reader.interrupt();
     } else if (progressNanos < INTERVAL.toNanos()) {
-      spreadUnread();
+      spreadNext();
     }
   }
 
-  private void spreadUnread() {
-    if (spread.isPresent() || opened == sources.size()) {
+  private void spreadNext() {
+    int end = Math.min(started + MAX_SPREAD_SOURCES, sources.size());
+    if (spread.isPresent() || started == end) {
       return;
     }
-    List<Partition> unread = List.copyOf(sources.subList(opened, sources.size()));
     try {
-      var results = task.engine().mapShared(nested, unread, JobOptions.DEFAULT);
+      var results =
+          task.engine().mapShared(nested, sources.subList(started, end), JobOptions.DEFAULT);
       spread = Optional.of(new StoredPartitions(results));
+      started = end;
     } catch (RuntimeFailure | CancellationException _) {
       // The task cannot submit others, and so reads the sources itself.
     }

@@ -6,10 +6,12 @@ import static java.util.stream.Collectors.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.example.trips.Ticket;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
 import io.cusinart.api.Options;
+import io.cusinart.api.Parts;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.blocks.BlockService;
 import io.cusinart.testkit.junit.ClusterExtension;
@@ -35,7 +37,9 @@ final class ManySourcesTest {
 
   @RegisterExtension
   static final LocalClusterExtension CLUSTER =
-      ClusterExtension.local(2).withSetting("cusinart.execution.cpu-threads", "1");
+      ClusterExtension.local(2)
+          .withSetting("cusinart.execution.cpu-threads", "1")
+          .withSetting("cusinart.code.shipping", "true");
 
   private static final int SOURCES = 120;
 
@@ -169,6 +173,31 @@ final class ManySourcesTest {
         all -> all.reduceByKey(x -> x % 3, x -> 1.0 / (1 + x), Double::sum).toList();
 
     assertThat(sums.apply(numbersWithSlowSources())).isEqualTo(sums.apply(numbers()));
+  }
+
+  @Test
+  void aPackStoresTheSameBytesWhetherItIsSpreadOrNot() {
+    CallSite site = CallSite.current();
+    Stage<Parts<Object>> stage =
+        Plan.ofSources(sources(), reader(), site)
+            .then(
+                new Steps.FlatMapping<Integer, Ticket>(_ -> {
+                  var tariff = new byte[1_000];
+                  return Stream.generate(() -> new Ticket(tariff)).limit(20);
+                }),
+                site)
+            .then(new Steps.Keying<Ticket, Integer>(Ticket::countPrices), site)
+            .inPacks(Duration.ofMinutes(5), ClusterCapacity.UNKNOWN)
+            .toStage(new Stage.ByKey(1), site);
+    var pack = new Pack(List.of(Partition.of(0, MIDDLE), Partition.of(1, MIDDLE + 1)));
+
+    neighbours = new CountDownLatch(2);
+    try (var spread = engine.submitShared(stage, Partition.of(0, pack))) {
+      long bytes = spread.task().join();
+      try (var whole = engine.submitShared(stage, Partition.of(0, pack))) {
+        assertThat(whole.task().join()).isEqualTo(bytes);
+      }
+    }
   }
 
   @Test

@@ -119,6 +119,16 @@ final class SourcePacksTest {
   }
 
   @Test
+  void sourcesWhoseValuesAreNotCombinedArePackedOnlyIfTheSampleIsSmall() {
+    Plan groups = after(read(20_000, 0)).group(new Steps.Identity<>(), new Aggregations.Group<>());
+    Narrowing rules = narrowingOf(groups, HIDDEN).orElseThrow();
+
+    assertThat(rules.mappersOf(0, List.of(6e3)).count()).isLessThan(200);
+    assertThat(rules.mappersOf(0, List.of(6e6)).count()).isEqualTo(20_000);
+    assertThat(rules.reducersOf(List.of(6e6))).isEqualTo(12);
+  }
+
+  @Test
   void sourcesThatAreNotPackedAreSampledToo() {
     Plan blocking = read(nCopies(1_000, 0), ComputationCost.LIGHT.asBlocking());
     Narrowing rules = narrowingOf(after(blocking).distinct(), HIDDEN).orElseThrow();
