@@ -28,6 +28,7 @@ final class BucketEntries {
   private @Nullable DotIndex dots;
   private @Nullable TagIndex tags;
   private @Nullable CollectionSizes sizes;
+  private @Nullable ElementTraits traits;
 
   BucketEntries(SortedPairs<EntryKey, DotStore> pairs) {
     this.pairs = pairs;
@@ -182,6 +183,16 @@ final class BucketEntries {
     if (known == null) {
       known = CollectionSizes.of(pairs);
       sizes = isShared() ? null : known;
+    }
+    return known;
+  }
+
+  /** Is not derived for the next version, since a removal may change it. */
+  ElementTraits traits() {
+    ElementTraits known = traits;
+    if (known == null) {
+      known = ElementTraits.of(pairs);
+      traits = known;
     }
     return known;
   }

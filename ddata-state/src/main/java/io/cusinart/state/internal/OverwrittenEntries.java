@@ -50,6 +50,10 @@ public final class OverwrittenEntries {
     if (parts.size() < 2) {
       return parts;
     }
+    var visible = new TreeMap<>(parts);
+    if (parts.values().stream().allMatch(each -> each.elementTraits().permanent())) {
+      return visible;
+    }
     var atHome = new HashMap<EntryKey, DotStore>();
     parts.getOrDefault(home, Bucket.EMPTY).forEachOf(name, atHome::put);
     boolean homeExpires = atHome.values().stream().anyMatch(OverwrittenEntries::expires);
@@ -65,7 +69,6 @@ public final class OverwrittenEntries {
                 winners.computeIfAbsent(part, _ -> new HashMap<>()).put(key, other);
               }
             }));
-    var visible = new TreeMap<>(parts);
     winners.forEach((part, entries) ->
         visible.computeIfPresent(part, (_, bucket) -> withContents(bucket, entries)));
     return visible;

@@ -30,14 +30,20 @@ public record ElementCount(int distinct, List<EncodedValue> undecided) {
   public static ElementCount of(EntryRange home, List<EntryRange> others, long nowMillis) {
     var atHome = new HashMap<EncodedValue, Long>();
     home.forEachLive(nowMillis, atHome::put);
+    int plain =
+        others.stream()
+            .filter(EntryRange::isPlain)
+            .mapToInt(range -> range.countOutside(atHome.keySet()))
+            .sum();
+    List<EntryRange> visited = others.stream().filter(range -> !range.isPlain()).toList();
     Consumer<ObjLongConsumer<EncodedValue>> forEach =
         each -> {
           atHome.forEach(each::accept);
-          for (EntryRange range : others) {
+          for (EntryRange range : visited) {
             range.forEachLive(
                 nowMillis,
                 (element, tag) -> {
-                  if (!atHome.containsKey(element)) {
+                  if (atHome.isEmpty() || !atHome.containsKey(element)) {
                     each.accept(element, tag);
                   }
                 });
@@ -59,7 +65,7 @@ public record ElementCount(int distinct, List<EncodedValue> undecided) {
         }
       });
     }
-    return new ElementCount(census.count - undecided.size(), undecided);
+    return new ElementCount(plain + census.count - undecided.size(), undecided);
   }
 
   /** Leaves all live elements of these buckets undecided. */

@@ -5,6 +5,7 @@ import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.crdt.internal.ElementTag;
+import java.util.Set;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -22,6 +23,20 @@ public record EntryRange(Bucket bucket, int from, int to) {
   /** Returns the number of entries, including expired ones. */
   public int size() {
     return to - from;
+  }
+
+  /** Tests if each entry is known to be live, and to equal only entries with the same bytes. */
+  boolean isPlain() {
+    return bucket.elementTraits().permanent() && bucket.elementTraits().oneEncoding();
+  }
+
+  /** Counts the entries whose elements are not among these, including expired ones. */
+  int countOutside(Set<EncodedValue> elements) {
+    int count = size();
+    for (int i = from; i < to && !elements.isEmpty(); i++) {
+      count -= elements.contains(bucket.keyAt(i).field()) ? 1 : 0;
+    }
+    return count;
   }
 
   /** Performs an action for the element and the {@link ElementTag} of each live entry. */
