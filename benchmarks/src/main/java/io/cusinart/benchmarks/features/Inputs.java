@@ -1,11 +1,5 @@
 package io.cusinart.benchmarks.features;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.ObjectInputStream;
-import java.io.ObjectOutputStream;
-import java.io.Serializable;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +14,7 @@ import java.util.stream.Stream;
 final class Inputs {
 
   /** A small record, as programs have them. */
-  record Order(long id, String customer, double price, LocalDate day) implements Serializable {}
+  record Order(long id, String customer, double price, LocalDate day) {}
 
   private Inputs() {}
 
@@ -70,14 +64,5 @@ final class Inputs {
       map.put("key-" + i, "value number " + i);
     }
     return map;
-  }
-
-  /** Copies a value with the JDK's serialization. */
-  static Object copy(Object value) throws IOException, ClassNotFoundException {
-    var bytes = new ByteArrayOutputStream();
-    try (var out = new ObjectOutputStream(bytes)) {
-      out.writeObject(value);
-    }
-    return new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())).readObject();
   }
 }

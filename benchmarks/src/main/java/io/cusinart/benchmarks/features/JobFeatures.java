@@ -32,8 +32,7 @@ final class JobFeatures {
   private static final Baseline TWO_PUTS =
       new Baseline("two concurrent KVS puts each", (c, n) -> KvsFeatures.newPuts(c, 2 * n));
   private static final Baseline SERIALIZATION =
-      new Baseline(
-          "the JDK's serialization, twice", (_, n) -> ValueFeatures.copiedTwice(orders(n)));
+      new Baseline(ValueFeatures.COPIES, (c, n) -> ValueFeatures.copiedTwice(c, orders(n)));
   private static final Baseline SEQUENCE =
       new Baseline("tasks, one after another", JobFeatures::tasksInSequence);
 

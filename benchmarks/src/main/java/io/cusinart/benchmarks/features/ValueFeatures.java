@@ -1,12 +1,12 @@
 package io.cusinart.benchmarks.features;
 
-import static io.cusinart.benchmarks.features.Inputs.copy;
 import static io.cusinart.benchmarks.features.Inputs.list;
 import static io.cusinart.benchmarks.features.Inputs.orders;
 import static io.cusinart.benchmarks.features.Inputs.strings;
 
 import io.cusinart.api.TaskContext;
 import io.cusinart.benchmarks.features.Workload.Run;
+import io.cusinart.core.services.ObjectCodec;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -20,6 +20,8 @@ import java.util.function.IntFunction;
 
 /** Tasks that return their large input. The size is its number of elements. Stateless. */
 final class ValueFeatures {
+
+  static final String COPIES = "encoding and decoding, twice";
 
   private static final int ELEMENTS = 100_000;
 
@@ -44,15 +46,16 @@ final class ValueFeatures {
         "value: " + kind,
         ELEMENTS,
         (c, n) -> echoed(c, value.apply(n)),
-        new Baseline("the JDK's serialization, twice", (_, n) -> copiedTwice(value.apply(n))));
+        new Baseline(COPIES, (c, n) -> copiedTwice(c, value.apply(n))));
   }
 
   static Run echoed(Client client, Object value) {
     return () -> client.engine().submit((Object same, TaskContext _) -> same, value).join();
   }
 
-  static Run copiedTwice(Object value) {
-    return () -> copy(copy(value));
+  static Run copiedTwice(Client client, Object value) {
+    ObjectCodec codec = client.node().services().objects();
+    return Calls.repeated(2, () -> codec.decode(codec.encode(value)));
   }
 
   private static Map<String, Object> document(int id) {
