@@ -66,8 +66,8 @@ final class BatchCursor {
   }
 
   /**
-   * Makes recalls wait, because a child JVM may start elements without asking. Returns the position
-   * behind the last element that may start.
+   * Makes recalls wait, because a child JVM may start elements without asking, or because their
+   * keys are claimed. Returns the position behind the last element that may start.
    */
   synchronized int deferRecalls() {
     deferring = started < limit;

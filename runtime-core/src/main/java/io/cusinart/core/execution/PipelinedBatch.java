@@ -43,10 +43,6 @@ public final class PipelinedBatch {
   private Timing userTime = new Timing(0, 0);
   private volatile @Nullable Timing userStart;
 
-  // Guarded by this object.
-  private boolean defersRecall;
-  private boolean hasDeferredRecall;
-
   PipelinedBatch(TaskAttempt attempt, Request.Elements elements) {
     this.attempt = attempt;
     this.elements = elements;
@@ -137,27 +133,13 @@ public final class PipelinedBatch {
   }
 
   /** Makes recalls wait, because the batch is late only for the sake of the store. */
-  public synchronized void deferRecalls() {
-    defersRecall = true;
+  public void deferRecalls() {
+    var _ = attempt.cursor().deferRecalls();
   }
 
   /** Carries out a recall that has waited, and lets later ones take effect. Thread-safe. */
   public void resumeRecalls() {
-    boolean due;
-    synchronized (this) {
-      due = hasDeferredRecall;
-      defersRecall = false;
-      hasDeferredRecall = false;
-    }
-    if (due) {
-      var _ = attempt.recall();
-    }
-  }
-
-  /** Records a recall, and returns true if it must wait. Thread-safe. */
-  synchronized boolean deferRecall() {
-    hasDeferredRecall = defersRecall;
-    return defersRecall;
+    attempt.cursor().resumeRecalls();
   }
 
   /** Returns the durations of the batch up to now. */

@@ -186,8 +186,7 @@ final class TaskAttempt implements Runnable, TaskContext, QueuedAttempt, Calling
    */
   boolean recall() {
     boolean queued = endIfQueued(new Reply.Recalled(task.key(), 0));
-    PipelinedBatch batch = pipeline;
-    if (!queued && (batch == null || !batch.deferRecall())) {
+    if (!queued) {
       cursor().truncate(kept -> tell(new Reply.Recalled(task.key(), kept)));
     }
     return queued;
