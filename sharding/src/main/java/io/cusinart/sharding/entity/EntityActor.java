@@ -70,9 +70,13 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
       implements WireMessage {
 
     List<Outcome> outcomes() {
-      var all = new ArrayList<>(List.of(new Outcome(reply, thrown)));
-      all.addAll(Objects.requireNonNullElse(following, List.of()));
-      return all;
+      var first = new Outcome(reply, thrown);
+      if (following == null || following.isEmpty()) {
+        return List.of(first);
+      }
+      var all = new ArrayList<>(List.of(first));
+      all.addAll(following);
+      return List.copyOf(all);
     }
   }
 

@@ -237,20 +237,27 @@ final class InMemoryEntities implements IncarnationListener {
     Call(String id, List<Sent<R>> commands) {
       int shard = shardOf(id);
       long number = numbers.incrementAndGet();
-      List<byte[]> encoded = commands.stream().map(each -> each.command().encoded).toList();
+      var following = new ArrayList<byte[]>();
+      for (int i = 1; i < commands.size(); i++) {
+        following.add(commands.get(i).command().encoded);
+      }
       this.key = EntityDefinition.keyOf(type, id);
       this.request =
           new InMemoryCommand(
-              shard, id, caller, number, encoded.getFirst(), encoded.subList(1, encoded.size()));
+              shard, id, caller, number, commands.getFirst().command().encoded, following);
       this.commands = commands;
     }
 
     /** Sends the commands, repeatedly if need be, and gives replies to those that have run. */
     CompletionStage<Void> start() {
       attempt();
-      return outcomes.thenAcceptAsync(
-          all -> IntStream.range(0, all.size()).forEach(i -> answer(commands.get(i), all.get(i))),
-          scheduler::execute);
+      return outcomes.thenAcceptAsync(this::answerAll, scheduler::execute);
+    }
+
+    private void answerAll(List<Outcome> all) {
+      for (int i = 0; i < all.size(); i++) {
+        answer(commands.get(i), all.get(i));
+      }
     }
 
     private void answer(Sent<R> sent, Outcome outcome) {

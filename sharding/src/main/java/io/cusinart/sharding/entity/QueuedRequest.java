@@ -20,6 +20,7 @@ final class QueuedRequest<R> {
   private final CompletableFuture<Long> deadline = new CompletableFuture<>();
   private final CompletableFuture<R> reply = new CompletableFuture<>();
   private volatile boolean batchable;
+  private volatile boolean first;
   private boolean sending;
   private boolean expired;
 
@@ -43,11 +44,18 @@ final class QueuedRequest<R> {
     return timeout;
   }
 
+  /** Records that no request is ahead of this one, which therefore needs no timer. */
+  void markFirst() {
+    first = true;
+  }
+
   /** Starts the timer, since the request's turn may never come if the entity loops on this node. */
   void startTimeout() {
     long nanos = scheduler.nanoTime() + timeout.toNanos();
-    Registration timer = scheduler.after(timeout, this::expire);
-    var _ = reply.whenComplete((_, _) -> timer.close());
+    if (!first) {
+      Registration timer = scheduler.after(timeout, this::expire);
+      var _ = reply.whenComplete((_, _) -> timer.close());
+    }
     deadline.complete(nanos);
   }
 

@@ -53,6 +53,7 @@ final class RequestQueues {
     queues.computeIfAbsent(id, _ -> new LinkedHashSet<>()).add(request);
     requests++;
     if (idle) {
+      request.markFirst();
       sendNextOrEnd(id);
     }
     return true;
@@ -86,7 +87,8 @@ final class RequestQueues {
     if (first.reply().isDone() || !first.beginSending()) {
       return CompletableFuture.completedStage(null);
     }
-    var batch = new ArrayList<>(List.of(first));
+    var batch = new ArrayList<QueuedRequest<R>>(1);
+    batch.add(first);
     return CompletableFuture.completedStage(first.request())
         .thenCompose(request -> {
           if (first.isBatchable() && request instanceof Batchable<R> batchable) {
