@@ -23,7 +23,7 @@ abstract class ConcurrentView<E> extends AbstractSet<E> {
   static final int CHARACTERISTICS = Spliterator.CONCURRENT | Spliterator.NONNULL;
 
   /**
-   * What the store must have for an object to be in the view.
+   * The entry that the store must have for an object to be in the view.
    *
    * @param value null for any
    */

@@ -1,7 +1,7 @@
 package io.cusinart.benchmarks.features;
 
 /**
- * What a feature is compared with: the same work by the simplest or the fastest other means.
+ * The same work as a feature's, done by the simplest or the fastest other means.
  *
  * @param name its text in the report
  * @param workload runs with the size of the feature

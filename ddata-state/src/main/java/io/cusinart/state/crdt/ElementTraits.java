@@ -3,7 +3,7 @@ package io.cusinart.state.crdt;
 import io.cusinart.state.crdt.internal.ElementTag;
 
 /**
- * What is true of the entries of all sets and maps in a bucket, so that a reader need not look at
+ * The properties that all set and map entries of a bucket have, so that a reader need not look at
  * each one. Immutable.
  *
  * @param permanent no write of an entry has a time to live

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * What the calls to one declaration of stored entities share. Thread-safe.
+ * The context of all calls to one declared type of stored entities. Thread-safe.
  *
  * @param fingerprint the {@linkplain EntityDefinition#fingerprint fingerprint} of the definition
  * @param declined true after a leader has declined a request, which costs a log entry, until one

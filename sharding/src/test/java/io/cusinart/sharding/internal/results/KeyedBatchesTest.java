@@ -53,7 +53,7 @@ final class KeyedBatchesTest {
   private static final List<Integer> INPUTS = IntStream.range(0, 600).boxed().toList();
   private static final Duration DAY = Duration.ofDays(1);
 
-  /** What the chosen input of a job does before it returns. */
+  /** The action that the chosen input of a job runs before it returns. */
   private interface Action {
     void run(int input, TaskContext task) throws Exception;
   }
