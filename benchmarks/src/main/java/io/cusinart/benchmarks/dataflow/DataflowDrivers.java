@@ -2,7 +2,6 @@ package io.cusinart.benchmarks.dataflow;
 
 import io.cusinart.benchmarks.harness.DataflowDriver;
 import io.cusinart.benchmarks.harness.DataflowPeer;
-import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.measure.BenchJvms;
 import io.cusinart.benchmarks.measure.DriverTurns;
 import io.cusinart.benchmarks.measure.Launcher;
@@ -27,7 +26,6 @@ import java.util.stream.Stream;
 final class DataflowDrivers implements AutoCloseable {
 
   private static final int DRIVER_HEAP_MEGABYTES = 1_536;
-  private static final int SHOWN_LINES = 60;
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
@@ -163,24 +161,13 @@ final class DataflowDrivers implements AutoCloseable {
 
   private void checkIfEnded(DriverTurns turns, JavaProcess process) {
     if (turns.stage().isEmpty()) {
-      awaitSuccess(process);
+      jvms.awaitSuccess(process, TIMEOUT);
     }
   }
 
   /** Runs a command to its end. Blocks. */
   void run(JavaCommand command) {
-    awaitSuccess(jvms.start(command));
-  }
-
-  private void awaitSuccess(JavaProcess process) {
-    int status = process.awaitExit(TIMEOUT);
-    if (status != 0) {
-      List<String> lines = process.lines();
-      List<String> last = lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size());
-      throw new MeasurementFailure(
-          "%s exited with %s:\n  %s%s"
-              .formatted(process, status, String.join("\n  ", last), jvms.lastLines()));
-    }
+    jvms.awaitSuccess(jvms.start(command), TIMEOUT);
   }
 
   @Override

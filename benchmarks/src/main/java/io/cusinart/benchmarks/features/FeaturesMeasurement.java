@@ -21,7 +21,6 @@ import java.util.stream.Collectors;
 public final class FeaturesMeasurement {
 
   private static final int NODES = 3;
-  private static final int SHOWN_LINES = 30;
   private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(5);
   private static final String CERTIFICATES = "ca";
   private static final String DRIVER = "driver";
@@ -101,7 +100,7 @@ public final class FeaturesMeasurement {
               .awaitLine(line -> line.contains(" nodes are up;"), "its nodes", COMMAND_TIMEOUT);
       JavaProcess driver = start(launcher, jvms, submit);
       driver.onLine(line -> collect(line, timings, failures));
-      awaitSuccess(driver, jvms, FeaturesDriver.TIMEOUT.multipliedBy(2L * selected.size() + 1));
+      jvms.awaitSuccess(driver, FeaturesDriver.TIMEOUT.multipliedBy(2L * selected.size() + 1));
     }
     return List.copyOf(timings);
   }
@@ -126,22 +125,11 @@ public final class FeaturesMeasurement {
     commands.add("issue " + DRIVER + " --host=127.0.0.1 --role=node --role=deploy");
     for (String command : commands) {
       String[] words = "ca %s --dir=%s".formatted(command, CERTIFICATES).split(" ", -1);
-      awaitSuccess(start(launcher, jvms, List.of(words)), jvms, COMMAND_TIMEOUT);
+      jvms.awaitSuccess(start(launcher, jvms, List.of(words)), COMMAND_TIMEOUT);
     }
   }
 
   private static JavaProcess start(Launcher launcher, BenchJvms jvms, List<String> words) {
     return jvms.start(launcher.isolatedCommand(words, jvms.directory()));
-  }
-
-  private static void awaitSuccess(JavaProcess process, BenchJvms jvms, Duration timeout) {
-    int status = process.awaitExit(timeout);
-    if (status != 0) {
-      List<String> lines = process.lines();
-      List<String> last = lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size());
-      throw new MeasurementFailure(
-          "%s exited with %s:\n  %s%s"
-              .formatted(process, status, String.join("\n  ", last), jvms.lastLines()));
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.benchmarks.measure;
 
+import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessGroup;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,6 +21,7 @@ import java.util.stream.Stream;
 public final class BenchJvms implements AutoCloseable {
 
   private static final int SHOWN_LINES = 15;
+  private static final int FAILED_LINES = 60;
 
   private final ProcessGroup group = ProcessGroup.open();
   private final Path directory;
@@ -48,6 +51,18 @@ public final class BenchJvms implements AutoCloseable {
   /** Starts a JVM. */
   public JavaProcess start(JavaCommand command) {
     return group.start(command);
+  }
+
+  /** Waits for the end of a JVM, and fails with the last output unless it has succeeded. */
+  public void awaitSuccess(JavaProcess process, Duration timeout) {
+    int status = process.awaitExit(timeout);
+    if (status != 0) {
+      List<String> lines = process.lines();
+      List<String> last = lines.subList(Math.max(0, lines.size() - FAILED_LINES), lines.size());
+      throw new MeasurementFailure(
+          "%s exited with %s:\n  %s%s"
+              .formatted(process, status, String.join("\n  ", last), lastLines()));
+    }
   }
 
   /** Returns the last lines of each JVM, to be appended to the message of a failure. */
