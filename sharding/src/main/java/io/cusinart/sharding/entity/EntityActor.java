@@ -62,8 +62,8 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
   /**
    * The {@link Outcome} of a command.
    *
-   * @param following the outcomes of as many of the following commands as have run; null from a
-   *     worker that runs no batches
+   * @param following the outcomes of as many of the following commands as have run; null if the
+   *     command was sent alone
    */
   record Answer(
       long number, byte[] reply, @Nullable Thrown thrown, @Nullable List<Outcome> following)
@@ -148,11 +148,16 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
   }
 
   private Answer execute(Ask ask) {
+    List<byte[]> commands = Objects.requireNonNullElse(ask.following(), List.of());
+    if (commands.isEmpty()) {
+      Outcome only = execute(ask.id(), ask.command());
+      return new Answer(ask.number(), only.reply(), only.thrown(), null);
+    }
     long endNanos = definition.clock().nanoTime() + BatchExecution.TIME_SLICE.toNanos();
     Outcome first = execute(ask.id(), ask.command());
     var following = new ArrayList<Outcome>();
     int size = first.size();
-    for (byte[] each : Objects.requireNonNullElse(ask.following(), List.<byte[]>of())) {
+    for (byte[] each : commands) {
       if (size >= MAX_OUTCOMES_SIZE || definition.clock().nanoTime() - endNanos >= 0) {
         break;
       }

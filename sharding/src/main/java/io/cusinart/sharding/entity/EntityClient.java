@@ -89,7 +89,7 @@ final class EntityClient {
 
   private <R> CompletionStage<R> enqueue(String id, EntityRequest<R> request) {
     CompletionStage<Void> started = start.get();
-    var queued = new QueuedRequest<>(EntityDefinition.keyOf(type, id), request, scheduler, timeout);
+    var queued = new QueuedRequest<>(type, id, request, scheduler, timeout);
     CompletionStage<R> reply =
         waiting
             .offer(id, queued)

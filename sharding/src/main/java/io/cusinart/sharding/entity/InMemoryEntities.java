@@ -177,7 +177,7 @@ final class InMemoryEntities implements IncarnationListener {
   }
 
   /** An encoded command that waits for its turn. */
-  private final class Command<R> implements EntityRequest.Batchable<R> {
+  private final class Command<R> implements EntityRequest<R> {
 
     private final String id;
     private final byte[] encoded;
@@ -190,35 +190,28 @@ final class InMemoryEntities implements IncarnationListener {
     }
 
     @Override
-    public CompletionStage<R> send(long deadlineNanos) {
-      var reply = new CompletableFuture<R>();
-      return new Call<>(id, List.of(new Sent<>(this, deadlineNanos, reply)))
-          .start()
-          .thenCompose(_ -> reply);
-    }
-
-    @Override
     public boolean canBatchWith(EntityRequest<?> later) {
       return later instanceof Command<?> && table.commonVersion() >= StoreOperation.BATCHES_VERSION;
     }
 
     @Override
-    public CompletionStage<?> sendBatch(List<QueuedRequest<R>> batch) {
-      var fitting = new ArrayList<Sent<R>>();
-      int bytes = 0;
-      for (QueuedRequest<R> each : batch) {
-        var command = (Command<R>) each.request();
-        bytes += command.encoded.length;
+    public CompletionStage<?> send(List<QueuedRequest<R>> batch) {
+      var following = new ArrayList<byte[]>();
+      int bytes = encoded.length;
+      for (int i = 1; i < batch.size(); i++) {
+        byte[] next = ((Command<R>) batch.get(i).request()).encoded;
+        bytes += next.length;
         if (bytes > InMemoryCommand.MAX_MESSAGE_BYTES) {
           break;
         }
-        fitting.add(new Sent<>(command, each.deadlineNanos(), each.reply()));
+        following.add(next);
       }
-      return new Call<>(id, fitting).start();
+      long number = numbers.incrementAndGet();
+      var request = new InMemoryCommand(shardOf(id), id, caller, number, encoded, following);
+      int count = 1 + following.size();
+      return new Call<>(request, count == batch.size() ? batch : batch.subList(0, count)).start();
     }
   }
-
-  private record Sent<R>(Command<R> command, long deadlineNanos, CompletableFuture<R> reply) {}
 
   /**
    * One command or batch, whose attempts follow each other. The first answer to any of them counts.
@@ -228,23 +221,13 @@ final class InMemoryEntities implements IncarnationListener {
     /** Empty if all deadlines have passed. */
     private final CompletableFuture<List<Outcome>> outcomes = new CompletableFuture<>();
 
-    private final String key;
     private final InMemoryCommand request;
-    private final List<Sent<R>> commands;
+    private final List<QueuedRequest<R>> commands;
     private final AtomicInteger refusedCopies = new AtomicInteger();
     private int copies;
 
-    Call(String id, List<Sent<R>> commands) {
-      int shard = shardOf(id);
-      long number = numbers.incrementAndGet();
-      var following = new ArrayList<byte[]>();
-      for (int i = 1; i < commands.size(); i++) {
-        following.add(commands.get(i).command().encoded);
-      }
-      this.key = EntityDefinition.keyOf(type, id);
-      this.request =
-          new InMemoryCommand(
-              shard, id, caller, number, commands.getFirst().command().encoded, following);
+    Call(InMemoryCommand request, List<QueuedRequest<R>> commands) {
+      this.request = request;
       this.commands = commands;
     }
 
@@ -260,7 +243,7 @@ final class InMemoryEntities implements IncarnationListener {
       }
     }
 
-    private void answer(Sent<R> sent, Outcome outcome) {
+    private void answer(QueuedRequest<R> sent, Outcome outcome) {
       EntityActor.Thrown thrown = outcome.thrown();
       try {
         if (thrown == null) {
@@ -277,13 +260,13 @@ final class InMemoryEntities implements IncarnationListener {
       long now = scheduler.nanoTime();
       long nanosToNextAttempt = RETRY_INTERVAL.toNanos();
       long remainingNanos = 0;
-      for (Sent<R> each : commands) {
+      for (QueuedRequest<R> each : commands) {
         long left = each.deadlineNanos() - now;
         if (left > 0) {
           nanosToNextAttempt = Math.min(nanosToNextAttempt, left);
           remainingNanos = Math.max(remainingNanos, left);
         } else if (!each.reply().isDone()) {
-          each.reply().completeExceptionally(failure(each.command().readOnly));
+          each.reply().completeExceptionally(failure(((Command<R>) each.request()).readOnly));
         }
       }
       if (remainingNanos == 0) {
@@ -312,6 +295,7 @@ final class InMemoryEntities implements IncarnationListener {
       if (copies == 0) {
         return EntityClient.unavailable("this node is currently not a member of its cluster");
       }
+      String key = EntityDefinition.keyOf(type, request.id());
       boolean undeclared = isUndeclared();
       String text =
           undeclared

@@ -13,23 +13,24 @@ import java.util.concurrent.CompletionStage;
  */
 final class QueuedRequest<R> {
 
-  private final String key;
+  private final String type;
+  private final String id;
   private final EntityRequest<R> request;
   private final Scheduler scheduler;
   private final Duration timeout;
   private final CompletableFuture<Long> deadline = new CompletableFuture<>();
   private final CompletableFuture<R> reply = new CompletableFuture<>();
-  private volatile boolean batchable;
+  private volatile boolean alone;
   private volatile boolean first;
   private boolean sending;
   private boolean expired;
 
-  QueuedRequest(String key, EntityRequest<R> request, Scheduler scheduler, Duration timeout) {
-    this.key = key;
+  QueuedRequest(String type, String id, EntityRequest<R> request, Scheduler scheduler, Duration timeout) {
+    this.type = type;
+    this.id = id;
     this.request = request;
     this.scheduler = scheduler;
     this.timeout = timeout;
-    this.batchable = request instanceof EntityRequest.Batchable;
   }
 
   EntityRequest<R> request() {
@@ -68,12 +69,12 @@ final class QueuedRequest<R> {
   }
 
   boolean isBatchable() {
-    return batchable && deadline.isDone();
+    return !alone && deadline.isDone();
   }
 
   /** Keeps this request out of further batches. */
   void sendAlone() {
-    batchable = false;
+    alone = true;
   }
 
   /** Begins an attempt. Returns false, and fails the request, if it is too late. */
@@ -112,6 +113,7 @@ final class QueuedRequest<R> {
   }
 
   private RuntimeFailure tooLate() {
-    return EntityClient.unavailable("earlier commands to [%s] took too long".formatted(key));
+    return EntityClient.unavailable(
+        "earlier commands to [%s] took too long".formatted(EntityDefinition.keyOf(type, id)));
   }
 }

@@ -2,7 +2,6 @@ package io.cusinart.sharding.entity;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cusinart.sharding.entity.EntityRequest.Batchable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -50,7 +49,7 @@ final class RequestQueues {
       return false;
     }
     boolean idle = !queues.containsKey(id);
-    queues.computeIfAbsent(id, _ -> new LinkedHashSet<>()).add(request);
+    queues.computeIfAbsent(id, _ -> LinkedHashSet.newLinkedHashSet(1)).add(request);
     requests++;
     if (idle) {
       request.markFirst();
@@ -80,25 +79,16 @@ final class RequestQueues {
     });
   }
 
-  private <R> CompletionStage<Void> send(String id, QueuedRequest<R> first) {
+  private <R> CompletionStage<?> send(String id, QueuedRequest<R> first) {
     if (closed) {
       first.expire();
     }
     if (first.reply().isDone() || !first.beginSending()) {
       return CompletableFuture.completedStage(null);
     }
-    var batch = new ArrayList<QueuedRequest<R>>(1);
-    batch.add(first);
-    return CompletableFuture.completedStage(first.request())
-        .thenCompose(request -> {
-          if (first.isBatchable() && request instanceof Batchable<R> batchable) {
-            addFollowers(id, batchable, batch);
-            if (batch.size() > 1) {
-              return batchable.sendBatch(batch).thenRun(() -> {});
-            }
-          }
-          return request.send(first.deadlineNanos()).thenAccept(first.reply()::complete);
-        })
+    List<QueuedRequest<R>> batch = beginBatch(id, first);
+    return CompletableFuture.completedStage(batch)
+        .thenCompose(first.request()::send)
         .whenComplete((_, failure) -> {
           for (QueuedRequest<R> each : batch) {
             if (failure != null) {
@@ -109,16 +99,23 @@ final class RequestQueues {
         });
   }
 
+  /** Returns the first request and those that can join it, all of which count as being sent. */
   @SuppressWarnings("unchecked") // The requests of a batch have one class.
-  private <R> void addFollowers(String id, Batchable<R> first, List<QueuedRequest<R>> batch) {
-    for (QueuedRequest<?> each : requestsBehind(id, batch.getFirst())) {
-      if (!each.isBatchable() || !first.canBatchWith(each.request())) {
-        return;
+  private <R> List<QueuedRequest<R>> beginBatch(String id, QueuedRequest<R> first) {
+    List<QueuedRequest<?>> behind = first.isBatchable() ? requestsBehind(id, first) : List.of();
+    if (behind.isEmpty()) {
+      return List.of(first);
+    }
+    var batch = new ArrayList<>(List.of(first));
+    for (QueuedRequest<?> each : behind) {
+      if (!each.isBatchable() || !first.request().canBatchWith(each.request())) {
+        break;
       }
       if (each.beginSending()) {
         batch.add((QueuedRequest<R>) each);
       }
     }
+    return batch;
   }
 
   private synchronized List<QueuedRequest<?>> requestsBehind(String id, QueuedRequest<?> first) {

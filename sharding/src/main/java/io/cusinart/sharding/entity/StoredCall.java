@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * cannot execute it, this node does, with optimistic concurrency control: it reads the state, and
  * saves the result with the version that it builds on.
  */
-final class StoredCall<S extends Entity<S, C, R>, C, R> implements EntityRequest.Batchable<R> {
+final class StoredCall<S extends Entity<S, C, R>, C, R> implements EntityRequest<R> {
 
   private final StoredType<S, C, R> type;
   private final EntityDefinition<S, C, R> definition;
@@ -95,14 +95,12 @@ final class StoredCall<S extends Entity<S, C, R>, C, R> implements EntityRequest
   }
 
   @Override
-  public CompletionStage<?> sendBatch(List<QueuedRequest<R>> batch) {
-    return new StoredBatchCall<>(type, key, batch).start();
-  }
-
-  @Override
-  public CompletionStage<R> send(long deadlineNanos) {
-    this.deadlineNanos = deadlineNanos;
-    return start();
+  public CompletionStage<?> send(List<QueuedRequest<R>> batch) {
+    if (batch.size() > 1) {
+      return new StoredBatchCall<>(type, key, batch).start();
+    }
+    deadlineNanos = batch.getFirst().deadlineNanos();
+    return start().thenAccept(batch.getFirst().reply()::complete);
   }
 
   private CompletionStage<R> start() {
