@@ -79,6 +79,23 @@ final class OverwrittenValuesTest {
   }
 
   @Test
+  void keyThatIsAtHomeAndInItsOwnBucketCountsOnce() {
+    var map = mapAt(0, StateOptions.DEFAULT);
+    fill(map, OLD);
+    assertSize(0, KEYS);
+    // The old entries stay, because no other worker confirms the new ones.
+    workers.isolate(0);
+    fill(map, LONGER);
+    workers.settle();
+
+    var context = workers.contextOf(0, "map", StateKind.OR_MAP, StateOptions.DEFAULT);
+    assertThat(entriesOf(context)).isGreaterThan(KEYS);
+    assertSize(0, KEYS);
+    map.remove(0);
+    assertSize(0, KEYS - 1);
+  }
+
+  @Test
   void valueAtHomeStaysGoneAfterItsSuccessorHasExpired() {
     fill(mapAt(0, StateOptions.DEFAULT), OLD);
     workers.isolate(0);

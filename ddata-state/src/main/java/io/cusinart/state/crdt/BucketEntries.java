@@ -30,6 +30,9 @@ final class BucketEntries {
   private @Nullable CollectionSizes sizes;
   private @Nullable ElementTraits traits;
 
+  /** Volatile, because an array has no final fields that would publish its content. */
+  private volatile int @Nullable [] fieldHashes;
+
   BucketEntries(SortedPairs<EntryKey, DotStore> pairs) {
     this.pairs = pairs;
   }
@@ -193,6 +196,20 @@ final class BucketEntries {
     if (known == null) {
       known = ElementTraits.of(pairs);
       traits = known;
+    }
+    return known;
+  }
+
+  /** Returns the hash code of each key's field, in order. The caller must not change them. */
+  int[] fieldHashes() {
+    int[] known = fieldHashes;
+    if (known == null) {
+      known = new int[pairs.size()];
+      int index = 0;
+      for (var at = pairs.cursorAt(0); at.hasPair(); at.advance()) {
+        known[index++] = at.key().field().hashCode();
+      }
+      fieldHashes = known;
     }
     return known;
   }

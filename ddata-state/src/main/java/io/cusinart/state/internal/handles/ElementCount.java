@@ -30,10 +30,11 @@ public record ElementCount(int distinct, List<EncodedValue> undecided) {
   public static ElementCount of(EntryRange home, List<EntryRange> others, long nowMillis) {
     var atHome = new HashMap<EncodedValue, Long>();
     home.forEachLive(nowMillis, atHome::put);
+    var filter = new ElementFilter(atHome.keySet());
     int plain =
         others.stream()
             .filter(EntryRange::isPlain)
-            .mapToInt(range -> range.countOutside(atHome.keySet()))
+            .mapToInt(range -> range.countOutside(filter))
             .sum();
     List<EntryRange> visited = others.stream().filter(range -> !range.isPlain()).toList();
     Consumer<ObjLongConsumer<EncodedValue>> forEach =

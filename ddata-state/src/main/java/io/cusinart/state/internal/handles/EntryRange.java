@@ -5,7 +5,6 @@ import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.crdt.internal.ElementTag;
-import java.util.Set;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -31,10 +30,13 @@ public record EntryRange(Bucket bucket, int from, int to) {
   }
 
   /** Counts the entries whose elements are not among these, including expired ones. */
-  int countOutside(Set<EncodedValue> elements) {
+  int countOutside(ElementFilter elements) {
     int count = size();
     for (int i = from; i < to && !elements.isEmpty(); i++) {
-      count -= elements.contains(bucket.keyAt(i).field()) ? 1 : 0;
+      if (elements.mayContain(bucket.fieldHashAt(i))
+          && elements.contains(bucket.keyAt(i).field())) {
+        count--;
+      }
     }
     return count;
   }
