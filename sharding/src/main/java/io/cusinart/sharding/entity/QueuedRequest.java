@@ -25,7 +25,8 @@ final class QueuedRequest<R> {
   private boolean sending;
   private boolean expired;
 
-  QueuedRequest(String type, String id, EntityRequest<R> request, Scheduler scheduler, Duration timeout) {
+  QueuedRequest(
+      String type, String id, EntityRequest<R> request, Scheduler scheduler, Duration timeout) {
     this.type = type;
     this.id = id;
     this.request = request;

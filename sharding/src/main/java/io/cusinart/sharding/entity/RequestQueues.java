@@ -115,7 +115,7 @@ final class RequestQueues {
         batch.add((QueuedRequest<R>) each);
       }
     }
-    return batch;
+    return List.copyOf(batch);
   }
 
   private synchronized List<QueuedRequest<?>> requestsBehind(String id, QueuedRequest<?> first) {

@@ -23,12 +23,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Opens a data directory that version ea3c4411 left after a crash: the orders 1 to 30, partly in
- * snapshots and partly in logs. The archive never changes; later formats get their own.
+ * Opens data directories that earlier versions left after a crash. That of ea3c4411 has the orders
+ * 1 to 30, partly in snapshots and partly in logs. The archives never change; later formats get
+ * their own.
  */
 @Tag("cluster")
 @Timeout(120)
 final class EntityCompatibilityTest {
+
+  private static final ShardSettings SHARDS =
+      ShardSettings.DEFAULT.withSpace(new HashSpace(2, 3)).withTimeout(Duration.ofMinutes(1));
 
   enum Level {
     NEW,
@@ -59,6 +63,13 @@ final class EntityCompatibilityTest {
     }
   }
 
+  record Sum(long total) implements Entity<Sum, Integer, Long> {
+    @Override
+    public Next<Sum, Long> on(Integer summand) {
+      return save(new Sum(total + summand), total + summand);
+    }
+  }
+
   private static Order order(int i) {
     var line =
         new Line(
@@ -75,19 +86,29 @@ final class EntityCompatibilityTest {
         i % 2 == 0 ? new Cash() : new Card("値" + i));
   }
 
+  private static NodeSettings settingsWith(Path directory) {
+    return NodeSettings.defaults().withName("one").withPort(0).withData(directory.toString());
+  }
+
+  /** The logs have batches that added the numbers from 1 to 100, each with an idempotency key. */
+  @Test
+  void batchesWithIdempotencyKeysKeepTheirStates(@TempDir Path directory) throws IOException {
+    ReleasedData.unpack("entities-9b7655d3", directory);
+    try (var node = Cusinart.start(settingsWith(directory));
+        var entities = Entities.open(node.services(), SHARDS)) {
+      var sums = entities.stored("sum", new Sum(0));
+
+      assertThat(sums.ask("a", 1).join()).isEqualTo(5_051);
+      assertThat(sums.ask("b", 2, "new key").join()).isEqualTo(5_052);
+    }
+  }
+
   @Test
   void entitiesOfTheFirstFormatCanBeReadChangedAndDeleted(@TempDir Path directory)
       throws IOException {
     ReleasedData.unpack("entities-ea3c4411", directory);
-    var shards =
-        ShardSettings.DEFAULT.withSpace(new HashSpace(2, 3)).withTimeout(Duration.ofMinutes(1));
-    try (var node =
-            Cusinart.start(
-                NodeSettings.defaults()
-                    .withName("one")
-                    .withPort(0)
-                    .withData(directory.toString()));
-        var entities = Entities.open(node.services(), shards)) {
+    try (var node = Cusinart.start(settingsWith(directory));
+        var entities = Entities.open(node.services(), SHARDS)) {
       var orders = entities.stored("order", order(0));
       for (int i = 1; i <= 30; i++) {
         assertThat(orders.ask("鍵/" + i, Holder.SHOW).join()).isEqualTo(order(i).toString());
