@@ -37,7 +37,9 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   private final TaskScope scope;
   private final @Nullable SuspectPolicy suspect;
   private volatile @Nullable Place place;
+  private final InputClock inputClock = new InputClock();
   private volatile boolean inChild;
+  private volatile boolean delegated;
   private boolean beganInWorker;
   private boolean reportedToWorker;
 
@@ -102,11 +104,13 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
       }
     }
     place = child;
+    inputClock.start(System.nanoTime());
   }
 
   @Override
   public void onDecoded(Class<?> type, String name) {
     attempt.body().setComputation(type, name);
+    inputClock.start(System.nanoTime());
   }
 
   @Override
@@ -127,6 +131,15 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
 
   Optional<Place> place() {
     return Optional.ofNullable(place);
+  }
+
+  /** Tests if the attempt passes its inputs to child JVMs. */
+  boolean isDelegated() {
+    return delegated;
+  }
+
+  InputClock inputClock() {
+    return inputClock;
   }
 
   /** Returns the last reply of the attempt; empty if this JVM must run all of it. */
@@ -172,6 +185,7 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
     }
     // The pool must add no threads for this wait, because each would need a further child.
     attempt.setFetching(true);
+    delegated = true;
     Reply last =
         elements == null
             ? conclude(
@@ -187,12 +201,23 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
         writes = writes.merge(token);
         return recordReply(inner);
       }
-      case Reply.Completed done -> childNanos += done.timing().ranNanos();
-      case Reply.Threw threw -> childNanos += threw.timing().ranNanos();
-      case Reply.Partial partial -> childNanos += partial.timing().ranNanos();
-      default -> {}
+      case Reply.Completed done -> recordInput(done.timing());
+      case Reply.Threw threw -> recordInput(threw.timing());
+      case Reply.Partial partial -> {
+        if (partial.results().count() > 0) {
+          recordInput(partial.timing());
+        }
+        inputClock.start(System.nanoTime());
+      }
+      case Reply.Finished _ -> inputClock.reset();
+      default -> inputClock.stop(0, System.nanoTime());
     }
     return reply;
+  }
+
+  private synchronized void recordInput(Reply.Timing ofChild) {
+    childNanos += ofChild.ranNanos();
+    inputClock.stop(ofChild.ranNanos(), System.nanoTime());
   }
 
   /** Returns a reply with all writes that the children have reported. */
@@ -281,7 +306,9 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
     reportStartInWorker();
     place = null;
     attempt.setFetching(false);
+    inputClock.start(System.nanoTime());
     Reply reply = attempt.body().runInContext(context, input);
+    inputClock.stop(0, System.nanoTime());
     attempt.setFetching(true);
     if (context instanceof ElementContext && reply instanceof Reply.Threw threw) {
       attempt.body().views.onTaskEnd(false);

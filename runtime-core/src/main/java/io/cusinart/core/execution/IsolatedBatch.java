@@ -26,7 +26,7 @@ final class IsolatedBatch implements ChildJvms.Slice {
   // Guarded by this object while a child has a slice, and otherwise used by the attempt's thread.
   private final EncodedResults results = new EncodedResults();
   private int position;
-  private long elementStartNanos;
+  private long earlierInputsNanos;
   private boolean inChild;
 
   private volatile ElementContext element;
@@ -42,7 +42,6 @@ final class IsolatedBatch implements ChildJvms.Slice {
     this.elements = elements;
     this.cursor = attempt.cursor();
     this.element = new ElementContext(attempt, elements.indexOf(0));
-    this.elementStartNanos = System.nanoTime();
   }
 
   /** Runs all elements that are not recalled, and returns the last reply of the attempt. */
@@ -114,10 +113,9 @@ final class IsolatedBatch implements ChildJvms.Slice {
   }
 
   private void add(Reply.Results outcome) {
-    long now = System.nanoTime();
-    // The run time of the attempt excludes the wait for its first child.
-    cursor.recordTime(position, Math.min(now - elementStartNanos, now - attempt.startedNanos()));
-    elementStartNanos = now;
+    long nanos = isolated.inputClock().readEnded();
+    cursor.recordTime(position, nanos - earlierInputsNanos);
+    earlierInputsNanos = nanos;
     results.add(outcome);
     position++;
     if (position < inputs.size()) {

@@ -71,6 +71,22 @@ public final class RunningAttempt {
     return attempt.body().isolated().flatMap(IsolatedAttempt::place);
   }
 
+  /** Tests if the attempt passes its inputs to child JVMs, or waits for one. */
+  public boolean usesChildJvm() {
+    return delegate().isPresent();
+  }
+
+  /** Returns the run time of the inputs so far, which excludes the start of a child JVM. */
+  public long inputNanos(long nowNanos) {
+    return delegate()
+        .map(each -> each.inputClock().read(nowNanos))
+        .orElseGet(() -> nowNanos - startedNanos());
+  }
+
+  private Optional<IsolatedAttempt> delegate() {
+    return attempt.body().isolated().filter(IsolatedAttempt::isDelegated);
+  }
+
   /** Tests if the body is parked while it has unfinished tasks of its own. */
   public boolean waitsForTasks() {
     return attempt.tasksOut() > 0 && thread().filter(Worker::isParked).isPresent();

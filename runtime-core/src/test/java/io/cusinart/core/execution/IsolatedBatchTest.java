@@ -41,6 +41,8 @@ final class IsolatedBatchTest {
   private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
   private final BlockingQueue<Object> childEvents = new LinkedBlockingQueue<>();
   private final AtomicInteger orders = new AtomicInteger();
+  private final Queue<Long> reportedNanos = new ConcurrentLinkedQueue<>();
+  private final Queue<RunningAttempt> running = new ConcurrentLinkedQueue<>();
   private final WorkerPools child = poolsWith(null);
   private final WorkerPools worker = poolsWith(new LocalChild());
 
@@ -73,9 +75,15 @@ final class IsolatedBatchTest {
     public Reply run(
         Request.RunTask task, TaskContext context, Attempt attempt, @Nullable Slice slice) {
       orders.incrementAndGet();
+      running.addAll(worker.attempts());
       child.handleRequest(
           slice == null ? task : slice.extend(task),
           reply -> {
+            switch (reply) {
+              case Reply.Partial partial -> reportedNanos.add(partial.timing().ranNanos());
+              case Reply.Completed done -> reportedNanos.add(done.timing().ranNanos());
+              default -> {}
+            }
             if (slice != null && reply instanceof Reply.Partial) {
               slice.onResult(reply);
             } else if (!(reply instanceof Reply.Recalled)) {
@@ -202,6 +210,17 @@ final class IsolatedBatchTest {
     assertThat(awaitOutcomes()).containsExactly("101", "full", "105", "107", "full");
     assertThat(RUNS).hasSize(5);
     assertThat(orders.get()).isGreaterThan(1);
+  }
+
+  @Test
+  void theTimeOfAnInputIsTheOneThatItsChildHasMeasured() throws InterruptedException {
+    submit(List.of("a", "b", "c"), List.of());
+
+    assertThat(awaitOutcomes()).hasSize(3);
+    assertThat(running.element().slowestElement().orElseThrow().nanos())
+        .isEqualTo(Collections.max(reportedNanos));
+    assertThat(running.element().inputNanos(System.nanoTime()))
+        .isEqualTo(reportedNanos.stream().mapToLong(each -> each).sum());
   }
 
   @Test

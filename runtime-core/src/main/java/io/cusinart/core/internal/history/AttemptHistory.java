@@ -65,7 +65,7 @@ public final class AttemptHistory {
           NotableInput.ofEnded(attempt, nowNanos),
           AttemptRecord.nameOf(attempt),
           attempt.startedInputs(),
-          nowNanos - attempt.startedNanos());
+          attempt.inputNanos(nowNanos));
     }
     State state = stateOf(attempt, reply);
     boolean exceptional =

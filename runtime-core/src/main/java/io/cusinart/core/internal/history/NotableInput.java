@@ -21,7 +21,7 @@ record NotableInput(TaskId task, Optional<JobInput> place, long nanos) {
     return attempt
         .slowestElement()
         .map(slowest -> of(attempt, slowest.task(), slowest.nanos()))
-        .orElseGet(() -> of(attempt, attempt.currentTask(), nowNanos - attempt.startedNanos()));
+        .orElseGet(() -> of(attempt, attempt.currentTask(), attempt.inputNanos(nowNanos)));
   }
 
   private static NotableInput of(RunningAttempt attempt, TaskId task, long nanos) {
