@@ -9,8 +9,10 @@ import io.cusinart.testkit.process.ProcessGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +35,71 @@ final class HotspotsIT {
         var engine = Cusinart.connect().engine();
         engine.mapAll((Integer count, TaskContext _) -> matches(count), List.of(1, 2_000_000));
         System.exit(7);
+      }
+      """;
+
+  /** Each part spends its time in the JDK's native zlib, below a line of its own. */
+  private static final String PARTS =
+      """
+      import io.cusinart.api.*;
+      import io.cusinart.core.Cusinart;
+      import java.lang.foreign.*;
+
+      static int compress(Consumer<Deflater> step) {
+        byte[] text = new byte[1 << 20];
+        new Random(1).nextBytes(text);
+        for (int i = 0; i < 40; i++) {
+          try (var deflater = new Deflater(9)) {
+            deflater.setInput(text);
+            step.accept(deflater);
+          }
+        }
+        return 0;
+      }
+
+      static int inActor() {
+        return compress(deflater -> deflater.deflate(new byte[2 << 20]));
+      }
+
+      static int inChild() {
+        return compress(deflater -> deflater.deflate(new byte[2 << 20]));
+      }
+
+      static int beforeCrash() throws Exception {
+        compress(deflater -> deflater.deflate(new byte[2 << 20]));
+        // The present copy and the next one may lack the work.
+        awaitCopy().delete();
+        awaitCopy().delete();
+        awaitCopy();
+        return MemorySegment.NULL.reinterpret(4).get(ValueLayout.JAVA_INT, 0);
+      }
+
+      static File awaitCopy() throws InterruptedException {
+        while (true) {
+          for (File folder : new File(System.getProperty("java.io.tmpdir")).listFiles()) {
+            var copy = new File(folder, ProcessHandle.current().pid() + ".partial");
+            if (copy.exists()) {
+              return copy;
+            }
+          }
+          Thread.sleep(100);
+        }
+      }
+
+      void main() {
+        try (var cluster = Cusinart.connect();
+            var actor = cluster.engine().spawn(_ -> new Object())) {
+          var engine = cluster.engine();
+          actor.call(_ -> inActor());
+          try {
+            engine.submit(
+                DistributedComputation.isolated((Integer _, TaskContext _) -> beforeCrash()), 0).join();
+          } catch (RuntimeException expected) {
+            IO.println(expected);
+          }
+          engine.submit(
+              DistributedComputation.isolated((Integer _, TaskContext _) -> inChild()), 0).join();
+        }
       }
       """;
 
@@ -70,6 +137,22 @@ final class HotspotsIT {
     assertThat(program.awaitExit(UpProcess.TIMEOUT)).as("%s", program.lines()).isEqualTo(7);
     assertThat(String.join("\n", program.lines()))
         .containsSubsequence("hottest lines", "%  App.matches:7", "flame graph: ", "slowest");
+  }
+
+  @Test
+  @Tag("slow")
+  void nativeCodeCountsInAnActorAndInChildrenThatStartCrashAndEnd() throws IOException {
+    Path temporary = Files.createDirectory(directory.resolve("tmp"));
+    String at =
+        startWorker(List.of("-Dcusinart.code.shipping=on", "-Djava.io.tmpdir=" + temporary));
+    Files.writeString(directory.resolve("App.java"), PARTS);
+
+    JavaProcess program = start(List.of(), "submit", "--hotspots", "--at", at, "App.java");
+
+    assertThat(program.awaitExit(Duration.ofMinutes(5))).as("%s", program.lines()).isZero();
+    assertThat(String.join("\n", program.lines()))
+        .contains("%  App.lambda$inActor$", "%  App.lambda$inChild$", "%  App.lambda$beforeCrash$")
+        .contains("in 2 child JVMs", "some samples of 1 child JVM are missing");
   }
 
   @Test

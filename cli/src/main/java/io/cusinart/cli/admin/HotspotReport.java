@@ -1,6 +1,5 @@
 package io.cusinart.cli.admin;
 
-import io.cusinart.core.internal.exceptions.ProgramLines;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -8,9 +7,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import one.convert.Arguments;
 import one.convert.CallStack;
 import one.convert.FlameGraph;
@@ -19,79 +19,128 @@ import one.convert.Frame;
 /** Where the time of the workers has gone. Stacks begin with their innermost frame. */
 final class HotspotReport {
   private static final int MAX_LINES = 10;
-  private static final String ENCODING = "(encoding and decoding)";
-  private static final String RUNTIME = "(Cusinart and the JDK)";
-  private static final Pattern ENCODERS =
-      Pattern.compile("(io\\.cusinart\\.core\\.serialization|com\\.esotericsoftware)\\..*");
 
   /**
-   * The figures of a worker.
+   * The figures of one or more JVMs.
    *
    * @param running like the following ones, the sum of the periodic counts of such tasks
    */
-  record Node(
-      String name, long millis, long pauseMillis, long running, long waiting, long isolated) {}
+  record Figures(long millis, long pauseMillis, long running, long waiting, long isolated) {
+    static final Figures NONE = new Figures(0, 0, 0, 0, 0);
+
+    Figures plus(Figures other) {
+      return new Figures(
+          millis + other.millis,
+          pauseMillis + other.pauseMillis,
+          running + other.running,
+          waiting + other.waiting,
+          isolated + other.isolated);
+    }
+  }
+
+  /**
+   * A worker with its child JVMs.
+   *
+   * @param incomplete the number of children whose last samples, or all, are missing
+   * @param older whether the worker runs a release that records only its own Java code
+   */
+  record Node(String name, Figures own, List<Figures> children, int incomplete, boolean older) {
+    Figures ofChildren() {
+      return children.stream().reduce(Figures.NONE, Figures::plus);
+    }
+
+    Figures total() {
+      return own.plus(ofChildren());
+    }
+  }
 
   private final List<Node> nodes = new ArrayList<>();
-  private final Map<String, Long> samples = new HashMap<>();
+  private final Map<String, Long> nanosByPlace = new HashMap<>();
   private final FlameGraph graph = new FlameGraph(new Arguments("--title", "cusinart hotspots"));
 
   void addNode(Node node) {
     nodes.add(node);
   }
 
-  void addSamples(List<StackTraceElement> stack, long count) {
-    List<StackTraceElement> inner =
-        stack.stream().takeWhile(each -> !ENCODERS.matcher(each.getClassName()).matches()).toList();
-    String place = userLineOf(inner).orElse(inner.size() < stack.size() ? ENCODING : RUNTIME);
-    samples.merge(place, count, Long::sum);
+  /** Adds the processor time of a stack, which is empty if no sample tells where it was used. */
+  void addSamples(List<StackTraceElement> stack, long nanos) {
+    nanosByPlace.merge(HotspotPlaces.of(stack), nanos, Long::sum);
     var calls = new CallStack();
     for (StackTraceElement frame : stack.reversed()) {
       // The library puts names into a script, and escapes only quotes.
       String name = frame.getClassName() + "." + frame.getMethodName();
       calls.push(name.replaceAll("[/!\\p{Cntrl}]", "?"), Frame.TYPE_JIT_COMPILED);
     }
-    graph.addSample(calls, count);
-  }
-
-  private static Optional<String> userLineOf(List<StackTraceElement> stack) {
-    return ProgramLines.find(stack.stream().map(StackTraceElement::toString).toList())
-        .map(line -> line.replaceAll("[()]", ""));
+    graph.addSample(calls, Math.round(nanos / 1e6));
   }
 
   /** Returns the text for the terminal. */
   List<String> lines() {
-    long total = samples.values().stream().mapToLong(each -> each).sum();
+    var ofJobs = new HashMap<>(nanosByPlace);
+    HotspotPlaces.OVERHEADS.forEach(ofJobs::remove);
+    long total = ofJobs.values().stream().mapToLong(each -> each).sum();
     var lines = new ArrayList<String>();
-    lines.add("hottest lines, in %s samples of all programs on the workers:".formatted(total));
-    samples.entrySet().stream()
-        .filter(each -> each.getValue() * 100 >= total)
+    lines.add(
+        "hottest lines, in %s of processor time of all programs on the workers:"
+            .formatted(seconds(total)));
+    ofJobs.entrySet().stream()
+        .filter(each -> each.getValue() > 0 && each.getValue() * 100 >= total)
         .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
         .limit(MAX_LINES)
         .forEach(
             each -> lines.add("%7s  %s".formatted(percent(each.getValue(), total), each.getKey())));
     lines.add("");
     lines.add(
-        "encoding: %s of the samples"
-            .formatted(percent(samples.getOrDefault(ENCODING, 0L), total)));
+        HotspotPlaces.OVERHEADS.stream()
+            .map(place -> seconds(nanosByPlace.getOrDefault(place, 0L)) + " for " + place)
+            .collect(Collectors.joining(", ", "besides: ", "")));
     nodes.stream().map(HotspotReport::describe).forEach(lines::add);
-    if (nodes.stream().anyMatch(node -> node.waiting() > node.running())) {
+    if (nodes.stream().map(Node::total).anyMatch(each -> each.waiting() > each.running())) {
       lines.add("tasks mostly wait; while they do, `cusinart stack` shows where");
     }
     return lines;
   }
 
   private static String describe(Node node) {
-    long tasks = node.running() + node.waiting();
-    return "%s: garbage collection %s of %s s; %s%s"
-        .formatted(
-            node.name(),
-            percent(node.pauseMillis(), node.millis()),
-            Math.round(node.millis() / 1_000.0),
-            tasks == 0
-                ? "no task was seen"
-                : "waiting %s of the tasks' time".formatted(percent(node.waiting(), tasks)),
-            node.isolated() == 0 ? "" : "; isolated tasks are not recorded");
+    var text = new StringJoiner("; ", node.name() + ": ", "");
+    text.add(describeCollections(node));
+    long waiting = node.total().waiting();
+    long tasks = waiting + node.total().running();
+    if (tasks > 0) {
+      text.add("waiting %s of the tasks' time".formatted(percent(waiting, tasks)));
+    } else if (node.own().isolated() == 0) {
+      text.add("no task was seen");
+    }
+    if (node.incomplete() > 0) {
+      text.add("some samples of %s are missing".formatted(countChildren(node.incomplete())));
+    }
+    if (node.older()) {
+      text.add("its older release records neither native code nor child JVMs");
+    }
+    return text.toString();
+  }
+
+  private static String describeCollections(Node node) {
+    String ofWorker =
+        "garbage collection %s of %s s"
+            .formatted(shareOfPauses(node.own()), Math.round(node.own().millis() / 1_000.0));
+    return node.children().isEmpty()
+        ? ofWorker
+        : "%s, and %s in %s"
+            .formatted(
+                ofWorker, shareOfPauses(node.ofChildren()), countChildren(node.children().size()));
+  }
+
+  private static String shareOfPauses(Figures figures) {
+    return percent(figures.pauseMillis(), figures.millis());
+  }
+
+  private static String countChildren(int count) {
+    return count == 1 ? "1 child JVM" : count + " child JVMs";
+  }
+
+  private static String seconds(long nanos) {
+    return String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
   }
 
   private static String percent(long part, long whole) {

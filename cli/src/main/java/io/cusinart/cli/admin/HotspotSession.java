@@ -3,14 +3,10 @@ package io.cusinart.cli.admin;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.remote.Endpoint;
-import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.internal.debug.HotspotCommands;
-import io.cusinart.core.internal.files.PrivateFiles;
 import io.cusinart.core.operator.OperatorClient;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDateTime;
@@ -22,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A recording of all workers, from its start to its report. Thread-safe. */
@@ -29,13 +26,13 @@ final class HotspotSession {
   private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(5);
 
   private final HotspotCommands.Request request =
-      new HotspotCommands.Request(UUID.randomUUID().toString());
+      new HotspotCommands.Request(UUID.randomUUID().toString(), HotspotCommands.WORKER);
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Endpoint endpoint;
   private final Path folder;
   private final PrintWriter out;
   private final PrintWriter err;
-  private List<CompletableFuture<Optional<Path>>> downloads = List.of();
+  private List<CompletableFuture<Optional<HotspotReader.NodeFiles>>> downloads = List.of();
   private @Nullable Boolean reported;
 
   private HotspotSession(Endpoint endpoint, Path parent, PrintWriter out, PrintWriter err) {
@@ -81,17 +78,20 @@ final class HotspotSession {
     }
   }
 
-  /** Keeps a worker's recording until the session ends, and returns its file. */
-  private Optional<Path> follow(NodeInfo worker) {
-    Path file = folder.resolve(worker.id() + ".jfr");
+  /** Keeps a worker's recording until the session ends, and returns its files. */
+  private Optional<HotspotReader.NodeFiles> follow(NodeInfo worker) {
     try {
       while (!ended.await(RENEWAL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
         renew(worker);
       }
-      download(worker, file);
-      return Optional.of(file);
+      try (OperatorClient client = endpoint.client(worker.address())) {
+        BinaryOperator<String> query =
+            (verb, json) ->
+                client.query(HotspotCommands.SERVICE, verb, json, HotspotCommands.LEASE);
+        return Optional.of(
+            new HotspotDownload(query, request.id(), folder, worker.id().value()).run());
+      }
     } catch (RuntimeFailure | IOException | InterruptedException failed) {
-      var _ = file.toFile().delete();
       err.printf("%s is left out: %s%n", worker.id(), failed.getMessage());
       return Optional.empty();
     }
@@ -104,23 +104,6 @@ final class HotspotSession {
     } catch (RuntimeFailure _) {
       // The lease outlasts a pause, and the download reports a lasting failure.
     }
-  }
-
-  private void download(NodeInfo worker, Path file) throws IOException {
-    PrivateFiles.createDirectories(folder);
-    try (OperatorClient client = endpoint.client(worker.address());
-        OutputStream content = Files.newOutputStream(file)) {
-      for (byte[] bytes = fetch(client); bytes.length > 0; bytes = fetch(client)) {
-        content.write(bytes);
-      }
-    }
-  }
-
-  private byte[] fetch(OperatorClient client) {
-    String json = CommandJson.write(request);
-    return CommandJson.readReply(
-        client.query(HotspotCommands.SERVICE, HotspotCommands.FETCH, json, HotspotCommands.LEASE),
-        byte[].class);
   }
 
   /** Waits until another thread ends the recording, but not longer than the given time. */
@@ -137,7 +120,7 @@ final class HotspotSession {
     return reported;
   }
 
-  private boolean report(List<Path> files) {
+  private boolean report(List<HotspotReader.NodeFiles> files) {
     if (files.isEmpty()) {
       var _ = folder.toFile().delete();
       return false;
@@ -147,7 +130,7 @@ final class HotspotSession {
       report.lines().forEach(out::println);
       Path graph = folder.resolve("flame-graph.html");
       report.writeFlameGraph(graph);
-      out.printf("%nflame graph: %s (beside it, a .jfr file for each node)%n", graph);
+      out.printf("%nflame graph: %s (beside it, a .jfr file for each JVM)%n", graph);
       return true;
     } catch (IOException failed) {
       err.printf("the report in %s is incomplete: %s%n", folder, failed);

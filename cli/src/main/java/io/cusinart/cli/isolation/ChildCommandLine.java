@@ -143,7 +143,8 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
   }
 
   /** Returns the first message to a child. The build is null for the worker's own classes. */
-  ChildMessage.Setup setupOf(ChildJvms.@Nullable Build build, ProgramEnvironment environment) {
+  ChildMessage.Setup setupOf(
+      ChildJvms.@Nullable Build build, ProgramEnvironment environment, List<String> recordings) {
     var properties = new HashMap<String, String>();
     ownOptions()
         .map(INHERITED_PROPERTY::matcher)
@@ -158,7 +159,8 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
         shipped.map(ChildCommandLine::pathsOf).orElse(List.of()),
         shipped.map(BuildClassLoader::serviceTypes).orElse(Set.of()),
         shipped.map(each -> BuildEnvironment.of(each).passed()).orElse(ProgramEnvironment.EMPTY),
-        environment);
+        environment,
+        recordings);
   }
 
   /** Returns the settings of the child's client, which uses the certificate of its worker. */

@@ -59,6 +59,7 @@ final class ChildJvm {
 
   private final ChildCommandLine commands;
   private final HostMemory memory;
+  private final RecordedChildren recorded;
   private final Runnable onChange;
   private final Map<AttemptKey, ChildRun> runs = new ConcurrentHashMap<>();
   private final CompletableFuture<Process> process = new CompletableFuture<>();
@@ -76,11 +77,17 @@ final class ChildJvm {
    * @param onChange is called without a lock when the child may have become available, or has ended
    */
   ChildJvm(
-      Kind kind, long heapBytes, ChildCommandLine commands, HostMemory memory, Runnable onChange) {
+      Kind kind,
+      long heapBytes,
+      ChildCommandLine commands,
+      HostMemory memory,
+      RecordedChildren recorded,
+      Runnable onChange) {
     this.kind = kind;
     this.heapBytes = heapBytes;
     this.commands = commands;
     this.memory = memory;
+    this.recorded = recorded;
     this.onChange = onChange;
   }
 
@@ -144,7 +151,10 @@ final class ChildJvm {
     } finally {
       TemporaryDirectory.delete(directory);
     }
-    var _ = link.send(commands.setupOf(kind.build(), environment));
+    recorded.add(
+        link,
+        process.resultNow().onExit(),
+        recordings -> commands.setupOf(kind.build(), environment, recordings));
     try {
       var _ = link.receive();
     } catch (IOException _) {

@@ -2,6 +2,7 @@ package io.cusinart.cli.isolation;
 
 import com.typesafe.config.Config;
 import io.cusinart.core.internal.admin.WorkerListCommand;
+import io.cusinart.core.internal.debug.ChildRecorders;
 import io.cusinart.core.internal.isolation.ChildJvms;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
@@ -59,6 +60,7 @@ public final class ChildJvmPlugin implements NodePlugin {
             settings.maxChildren(),
             settings.heapBytes());
     var _ = node.provide(ChildJvms.class, pool);
+    var _ = node.provide(ChildRecorders.class, pool.recorders());
     Supplier<ChildReport> own = () -> new ChildReport(worker.name().value(), pool.describe());
     PeerClient<ChildReport, ChildReport> peers =
         node.peers()

@@ -132,6 +132,11 @@ final class ChildLink {
     return calls.getOrDefault(call, new CompletableFuture<>());
   }
 
+  /** Tests if this end has not closed the link. */
+  boolean isOpen() {
+    return socket.isOpen();
+  }
+
   /** Closes the link, which ends the child. Idempotent. */
   void close() {
     socket.close();

@@ -50,6 +50,7 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
   private static final int MAX_THREADS = 1_024;
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+  private static final Duration RECORDER_TIMEOUT = Duration.ofSeconds(30);
 
   private final ChildLink link;
   private final ChildMessage.Setup setup;
@@ -57,6 +58,7 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
   private final Optional<LoadedBuild> build;
   private final WorkerValues values = new WorkerValues();
   private final WorkerPools pools;
+  private final ChildRecorder recorder;
 
   private ChildMain(ChildLink link, ChildMessage.Setup setup) throws IOException {
     Config config =
@@ -86,6 +88,7 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
             new WorkerPools.NodeContext(
                 new NodeId(setup.node()), 1, own, services::engine, services::find, () -> this),
             settings.kernel().execution().withCpuThreads(MAX_THREADS));
+    this.recorder = new ChildRecorder(pools::attempts);
   }
 
   /** Connects to the socket that is the only argument, and runs tasks until it is closed. */
@@ -102,6 +105,7 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
     var child = new ChildMain(link, setup);
     Thread watch =
         Thread.ofPlatform().daemon().name("cusinart-child-waits").start(child::reportWaits);
+    child.awaitRecordings(setup.recordings());
     link.send(new ChildMessage.Ready()).join();
     try {
       while (true) {
@@ -120,9 +124,25 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
     if (message instanceof ChildMessage.GetStack(long call, AttemptKey key)) {
       var _ =
           link.send(new ChildMessage.Answer(call, stackOf(key).getBytes(StandardCharsets.UTF_8)));
+    } else if (message instanceof ChildMessage.SetRecordings(long call, List<String> folders)) {
+      var _ =
+          recorder
+              .recordOnly(folders)
+              .whenComplete((_, _) -> {
+                var _ = link.send(new ChildMessage.Answer(call, new byte[0]));
+              });
     } else {
       pools.handleRequest((Request) message, reply -> link.send(services.complete(reply)).join());
     }
+  }
+
+  /** A recorder that fails or hangs keeps the child neither from its tasks nor from its end. */
+  private void awaitRecordings(List<String> folders) {
+    recorder
+        .recordOnly(folders)
+        .exceptionally(_ -> null)
+        .completeOnTimeout(null, RECORDER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   private String stackOf(AttemptKey key) {
@@ -164,6 +184,7 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
           ChildGroup.kill(ProcessHandle.current().pid());
           Runtime.getRuntime().halt(0);
         };
+    awaitRecordings(List.of());
     if (pools.attempts().stream().allMatch(each -> each.thread().isEmpty())) {
       CompletableFuture.delayedExecutor(
               ChildJvm.EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)

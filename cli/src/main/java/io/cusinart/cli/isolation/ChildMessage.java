@@ -17,6 +17,7 @@ sealed interface ChildMessage {
    * @param config the settings that the child takes from its worker
    * @param jars the shipped build; empty if the tasks use the worker's own classes
    * @param buildEnvironment the values that the program has sent with that build
+   * @param recordings as in {@link SetRecordings}
    */
   record Setup(
       String node,
@@ -25,7 +26,8 @@ sealed interface ChildMessage {
       List<String> jars,
       Set<String> serviceTypes,
       ProgramEnvironment buildEnvironment,
-      ProgramEnvironment environment)
+      ProgramEnvironment environment,
+      List<String> recordings)
       implements ChildMessage {}
 
   /** Says that the child takes tasks. */
@@ -48,6 +50,9 @@ sealed interface ChildMessage {
 
   /** Asks the child for the frames of a task, one in each line. */
   record GetStack(long call, AttemptKey key) implements ChildMessage {}
+
+  /** Names the folders of all recordings that the child must make. Answered without bytes. */
+  record SetRecordings(long call, List<String> folders) implements ChildMessage {}
 
   /** Asks the worker for the bytes of a shared value. */
   record GetShared(long call, String owner, long value) implements ChildMessage {}

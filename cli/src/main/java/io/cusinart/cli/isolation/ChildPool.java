@@ -5,6 +5,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.internal.blocks.BlockService;
 import io.cusinart.core.internal.context.IsolationHeaders;
+import io.cusinart.core.internal.debug.ChildRecorders;
 import io.cusinart.core.internal.isolation.ChildJvms;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.Reply;
@@ -46,6 +47,7 @@ final class ChildPool implements ChildJvms {
   private final ExecutionSettings execution;
   private final ChildCommandLine commands;
   private final HostMemory memory = new HostMemory();
+  private final RecordedChildren recorded = new RecordedChildren();
   private final Neighbours neighbours;
   private final int maxChildren;
   private final boolean userPlugins;
@@ -72,6 +74,10 @@ final class ChildPool implements ChildJvms {
     this.maxChildren =
         maxChildren > 0 ? maxChildren : CHILDREN_PER_THREAD * execution.effectiveCpuThreads();
     this.configuredHeapBytes = heapBytes;
+  }
+
+  ChildRecorders recorders() {
+    return recorded;
   }
 
   @Override
@@ -190,7 +196,7 @@ final class ChildPool implements ChildJvms {
       }
       return Optional.empty();
     }
-    var child = new ChildJvm(kind, heap, commands, memory, this::onChange);
+    var child = new ChildJvm(kind, heap, commands, memory, recorded, this::onChange);
     children.add(child);
     child.start(environment, now);
     return Optional.of(child);

@@ -127,6 +127,10 @@ final class ChildSocket extends InputStream {
     }
   }
 
+  boolean isOpen() {
+    return channel.isOpen();
+  }
+
   /** Closes the socket, which ends the waits of the reader and the writer. Idempotent. */
   @Override
   public void close() {

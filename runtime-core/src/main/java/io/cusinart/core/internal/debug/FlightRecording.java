@@ -2,29 +2,47 @@ package io.cusinart.core.internal.debug;
 
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.execution.RunningAttempt;
-import io.cusinart.core.internal.code.CodeFile;
 import io.cusinart.core.internal.files.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import jdk.jfr.FlightRecorder;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
-import org.jspecify.annotations.Nullable;
 
-/** A recording of this JVM by the JDK's Flight Recorder. Thread-safe. */
-final class FlightRecording {
-  private static final Set<String> EVENTS =
-      Set.of("jdk.ExecutionSample", "jdk.GarbageCollection", TaskStatesEvent.NAME);
+/**
+ * A recording of this JVM by the JDK's Flight Recorder. Thread-safe.
+ *
+ * <p>It samples Java and native code with the stable events, and adds the processor time of each
+ * thread. The experimental {@code jdk.CPUTimeSample} may crash the JVM (decision 0051).
+ */
+public final class FlightRecording implements AutoCloseable {
+  /** The event with the stack of a thread in Java code. */
+  public static final String JAVA_SAMPLE = "jdk.ExecutionSample";
+
+  /** The event with the stack of a thread that computes or waits in native code. */
+  public static final String NATIVE_SAMPLE = "jdk.NativeMethodSample";
+
+  /** The event of a garbage collection. */
+  public static final String COLLECTION = "jdk.GarbageCollection";
+
+  /** The time between two samples of a thread in Java code, if few threads are. */
+  public static final long SAMPLE_PERIOD_NANOS = 20_000_000;
+
+  private static final Duration COUNT_PERIOD = Duration.ofMillis(100);
+
+  /** The recorder drops the outer frames, and with its default of 64 often those of the program. */
+  private static final int MAX_FRAMES = 512;
+
   private static final long MAX_BYTES = 16L << 20;
 
   /** Room for the recording and two copies. The recorder ends the JVM if it cannot write. */
@@ -36,45 +54,73 @@ final class FlightRecording {
 
   private final Recording recording;
   private final Runnable counter;
-  private volatile long touchedNanos;
-  private @Nullable InputStream content;
+  private final Runnable timer;
 
   /**
-   * Starts to record.
+   * Starts to record, after {@link #checkSpace}.
    *
    * @throws IllegalStateException if the recorder cannot start
    */
-  FlightRecording(Supplier<List<RunningAttempt>> attempts) {
+  public FlightRecording(RecordingFolder folder, Supplier<List<RunningAttempt>> attempts) {
+    configureRecorder();
+    recording = new Recording();
+    recording.setName("cusinart hotspots");
+    recording.setMaxSize(MAX_BYTES);
+    recording.enable(JAVA_SAMPLE).withPeriod(Duration.ofNanos(SAMPLE_PERIOD_NANOS));
+    recording.enable(NATIVE_SAMPLE).withPeriod(Duration.ofNanos(SAMPLE_PERIOD_NANOS));
+    recording.enable(COLLECTION);
+    recording.enable(TaskStatesEvent.NAME).withPeriod(COUNT_PERIOD);
+    recording.enable(ThreadTimeEvent.NAME).withPeriod(COUNT_PERIOD);
+    counter = () -> TaskStatesEvent.of(attempts.get()).commit();
+    FlightRecorder.addPeriodicEvent(TaskStatesEvent.class, counter);
+    FlightRecorder.register(ThreadTimeEvent.class);
+    recording.start();
+    // Only now, because the start of the recorder is no part of the profile.
+    var clocks = new ThreadClocks();
+    timer = () -> commit(clocks.read(), folder.id());
+    FlightRecorder.addPeriodicEvent(ThreadTimeEvent.class, timer);
+  }
+
+  private static void commit(List<ThreadTimeEvent> events, int recording) {
+    for (ThreadTimeEvent event : events) {
+      event.recording = recording;
+      event.commit();
+    }
+  }
+
+  /**
+   * Checks that the recorder has room for its files.
+   *
+   * @throws IllegalStateException if it has not
+   */
+  public static void checkSpace() {
     var folder = new File(System.getProperty("java.io.tmpdir", "/tmp"));
     if (!folder.canWrite() || folder.getUsableSpace() < MIN_FREE_MEGABYTES << 20) {
       throw new IllegalStateException(
           "%s must be writable and have %s MB free".formatted(folder, MIN_FREE_MEGABYTES));
     }
-    usePrivateRepository();
-    counter = () -> TaskStatesEvent.of(attempts.get()).commit();
-    recording = new Recording();
-    recording.setName("cusinart hotspots");
-    recording.setMaxSize(MAX_BYTES);
-    recording.enable("jdk.ExecutionSample").withPeriod(Duration.ofMillis(20));
-    recording.enable("jdk.GarbageCollection");
-    recording.enable(TaskStatesEvent.NAME).withPeriod(Duration.ofMillis(100));
-    FlightRecorder.addPeriodicEvent(TaskStatesEvent.class, counter);
-    recording.start();
-    touch();
   }
 
-  /** Also moves the dump that follows a crash. A recording that is under way keeps its place. */
-  private static void usePrivateRepository() {
-    if (!FlightRecorder.getFlightRecorder().getRecordings().isEmpty()) {
+  /**
+   * Makes the recorder's files private, including the dump that follows a crash. A recording that
+   * is under way keeps its place, and the depth of stacks is fixed at the recorder's first use.
+   */
+  private static void configureRecorder() {
+    boolean unused = !FlightRecorder.isInitialized();
+    if (!unused && !FlightRecorder.getFlightRecorder().getRecordings().isEmpty()) {
       return;
     }
     try {
       String path = "\"" + PrivateFiles.createDirectories(REPOSITORY) + "\"";
+      var options = new ArrayList<>(List.of("repositorypath=" + path, "dumppath=" + path));
+      if (unused) {
+        options.add("stackdepth=" + MAX_FRAMES);
+      }
       ManagementFactory.getPlatformMBeanServer()
           .invoke(
               new ObjectName("com.sun.management:type=DiagnosticCommand"),
               "jfrConfigure",
-              new Object[] {new String[] {"repositorypath=" + path, "dumppath=" + path}},
+              new Object[] {options.toArray(String[]::new)},
               new String[] {String[].class.getName()});
     } catch (IOException | JMException failed) {
       throw new IllegalStateException(
@@ -82,46 +128,40 @@ final class FlightRecording {
     }
   }
 
-  void touch() {
-    touchedNanos = System.nanoTime();
+  /** Replaces a file atomically with all that has been recorded. */
+  public void save(Path file) throws IOException {
+    Path next = file.resolveSibling(file.getFileName() + ".next");
+    recording.dump(next);
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  long idleNanos() {
-    return System.nanoTime() - touchedNanos;
-  }
-
-  /** Stops recording, and returns the next bytes of the file; none at its end. */
-  synchronized byte[] readNext() throws IOException {
-    if (content == null) {
-      content = stopAndOpen();
+  /** Stops recording, and saves the result. Must be called only once. */
+  public void stop(Path file) throws IOException {
+    try (var _ = this) {
+      recording.stop();
+      save(file);
     }
-    return content.readNBytes(CodeFile.CHUNK_BYTES);
   }
 
   /** Recordings share their events, and those of another one may include the environment. */
-  private InputStream stopAndOpen() throws IOException {
-    Path folder = TemporaryDirectory.create();
-    try (recording) {
-      recording.stop();
-      recording.dump(folder.resolve("all.jfr"));
-      try (var all = new RecordingFile(folder.resolve("all.jfr"))) {
-        all.write(
-            folder.resolve("own.jfr"), event -> EVENTS.contains(event.getEventType().getName()));
-      }
-      return Files.newInputStream(folder.resolve("own.jfr"));
-    } finally {
-      // The open stream still reads the deleted file.
-      TemporaryDirectory.delete(folder);
+  static void copyOwnEvents(RecordingFolder folder, Path saved, Path copy) throws IOException {
+    try (var all = new RecordingFile(saved)) {
+      all.write(
+          copy,
+          event ->
+              switch (event.getEventType().getName()) {
+                case JAVA_SAMPLE, NATIVE_SAMPLE, COLLECTION, TaskStatesEvent.NAME -> true;
+                case ThreadTimeEvent.NAME -> event.getInt("recording") == folder.id();
+                default -> false;
+              });
     }
   }
 
-  /** Stops recording, and releases the files. */
-  synchronized void close() {
+  /** Stops recording, and releases the recorder's files. Idempotent. */
+  @Override
+  public void close() {
     FlightRecorder.removePeriodicEvent(counter);
-    try (var _ = content) {
-      recording.close();
-    } catch (IOException _) {
-      // The file was only read.
-    }
+    FlightRecorder.removePeriodicEvent(timer);
+    recording.close();
   }
 }

@@ -30,7 +30,7 @@ public final class TaskStatesEvent extends Event {
   }
 
   private void count(RunningAttempt attempt, Thread thread) {
-    if (attempt.child().isPresent()) {
+    if (attempt.usesChildJvm()) {
       isolated++;
     } else if (thread.getState() != Thread.State.RUNNABLE || waitsForSocket(thread)) {
       waiting++;
@@ -46,6 +46,12 @@ public final class TaskStatesEvent extends Event {
         && info.isInNative()
         && Arrays.stream(thread.getStackTrace())
             .limit(1)
-            .anyMatch(frame -> frame.getClassName().startsWith("sun.nio.ch."));
+            .anyMatch(frame -> isNetworkClass(frame.getClassName()));
+  }
+
+  /** Tests if the native methods of a class wait for the network rather than compute. */
+  public static boolean isNetworkClass(String name) {
+    return (name.startsWith("sun.nio.ch.") && !name.contains("File"))
+        || name.startsWith("io.netty.channel.");
   }
 }

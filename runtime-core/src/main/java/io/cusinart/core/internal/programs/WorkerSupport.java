@@ -15,6 +15,7 @@ import io.cusinart.core.internal.code.BuildSelector;
 import io.cusinart.core.internal.code.ClassPath;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.internal.code.WorkerValues;
+import io.cusinart.core.internal.debug.ChildRecorders;
 import io.cusinart.core.internal.debug.HotspotCommands;
 import io.cusinart.core.internal.debug.OutputSenders;
 import io.cusinart.core.internal.debug.ReplayCommands;
@@ -112,7 +113,9 @@ public final class WorkerSupport implements TaskScopes {
                 ReplayCommands.SERVICE, new ReplayCommands(recorder, attempts, builds).verbs());
     var _ = kernel.admin().register(StackCommands.SERVICE, new StackCommands(attempts).verbs());
     this.leftovers = LeftoverMonitor.start(kernel, pools, builds.remains());
-    this.hotspots = new HotspotCommands(attempts, HotspotCommands.LEASE);
+    this.hotspots =
+        new HotspotCommands(
+            attempts, () -> kernel.findService(ChildRecorders.class), HotspotCommands.LEASE);
     var _ = kernel.admin().register(HotspotCommands.SERVICE, hotspots.verbs());
   }
 
