@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * begin with their innermost frame. Stateless.
  */
 final class HotspotPlaces {
-  /** The place of the runtime's stacks that are in no {@link Part}, such as those of heartbeats. */
+  /** The place of {@link #CHORES}, and of the runtime's stacks that are in no {@link Part}. */
   static final String BACKGROUND = "background work of the nodes";
 
   static final String LOADING = "loading classes";
@@ -22,6 +22,18 @@ final class HotspotPlaces {
   private static final String JDK = "(threads that run only the JDK's code)";
   private static final String CORE = "io.cusinart.core.";
   private static final String DATAFLOW = "io.cusinart.dataflow.";
+  private static final String ISOLATION = "io.cusinart.cli.isolation.";
+
+  /** The prefixes of CLASS#METHOD that make a stack background work, whichever part it is in. */
+  static final List<String> CHORES =
+      List.of(
+          CORE + "execution.TaskExecutor#onSweep",
+          CORE + "health.HealthMonitor",
+          CORE + "internal.heartbeats.",
+          CORE + "security.AccountGuard",
+          ISOLATION + "ChildJvm#launch",
+          ISOLATION + "ChildMain#reportWaits",
+          ISOLATION + "HostMemory");
 
   /** A part of the runtime. A class belongs to the first one that has a prefix of its name. */
   enum Part {
@@ -54,7 +66,7 @@ final class HotspotPlaces {
     SHARDS("(replication of shards)", "io.cusinart.sharding."),
     STATE("(replicated state)", "io.cusinart.state."),
     ACTORS("(calls of actors)", CORE + "internal.spawned.", CORE + "internal.names."),
-    CHILDREN("(passing tasks to child JVMs)", "io.cusinart.cli.isolation."),
+    CHILDREN("(passing tasks to child JVMs)", ISOLATION),
     NETWORK("(network)", CORE + "transport.", "io.netty."),
     TASKS(
         "(scheduling tasks)",
@@ -108,6 +120,9 @@ final class HotspotPlaces {
     if (stack.stream().anyMatch(HotspotPlaces::loadsClass)) {
       return LOADING;
     }
+    if (stack.stream().anyMatch(HotspotPlaces::isChore)) {
+      return BACKGROUND;
+    }
     // Only a thread that rarely runs has time without a sample.
     boolean ofRuntime =
         stack.isEmpty() || hasClass(stack, "io.cusinart.") || hasClass(stack, "org.apache.pekko.");
@@ -116,6 +131,11 @@ final class HotspotPlaces {
 
   private static boolean hasClass(List<StackTraceElement> stack, String prefix) {
     return stack.stream().anyMatch(frame -> frame.getClassName().startsWith(prefix));
+  }
+
+  private static boolean isChore(StackTraceElement frame) {
+    return CHORES.stream()
+        .anyMatch((frame.getClassName() + "#" + frame.getMethodName())::startsWith);
   }
 
   private static boolean loadsClass(StackTraceElement frame) {

@@ -41,6 +41,12 @@ final class HotspotPlacesTest {
   }
 
   @Test
+  void aHealthCheckOnAThreadOfTheNetworkIsBackgroundWork() {
+    assertThat(placeOf("io.cusinart.core.health.HealthMonitor", "io.netty.channel.Loop"))
+        .isEqualTo(HotspotPlaces.BACKGROUND);
+  }
+
+  @Test
   void theProgramIsChargedForTheServicesThatItCalls() {
     assertThat(placeOf("io.cusinart.kvs.KvsClient", "a.b.Job", BODY)).isEqualTo("a.b.Job.run:7");
   }
@@ -58,7 +64,10 @@ final class HotspotPlacesTest {
       }
     }
 
-    assertThat(Stream.of(HotspotPlaces.Part.values()).flatMap(part -> part.prefixes.stream()))
+    Stream<String> ofParts =
+        Stream.of(HotspotPlaces.Part.values()).flatMap(part -> part.prefixes.stream());
+    assertThat(Stream.concat(ofParts, HotspotPlaces.CHORES.stream()))
+        .map(prefix -> prefix.replaceFirst("#.*", ""))
         .filteredOn(prefix -> prefix.startsWith("io.cusinart."))
         .allMatch(prefix -> classes.stream().anyMatch(name -> name.startsWith(prefix)));
   }
