@@ -103,6 +103,9 @@ final class HouseRulesTest {
           "Measured.onPlatformThread",
           // On the thread of the command `stack --threads`, and on the thread that it inspects.
           "LockOwners.probe",
+          // On the thread of the command `hotspots`, until child JVMs answer or their time is over.
+          "WorkerRecording.<init>",
+          "WorkerRecording.stop",
           // On a pool's own thread while its queue is empty.
           "IdleThreads.awaitTask",
           "IdleThreads.awaitAndCheckBodies",

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  *
  * <p>The numbers of samples cannot be compared. In each period, the recorder samples up to five
  * threads in Java code but only one in native code, and that one may merely wait. So the samples of
- * each kind share the time of the intervals at whose end the thread was in that kind of code.
+ * each kind share the time of the intervals at whose start the thread was in that kind of code.
  */
 final class ThreadProfile {
   private record Sample(long millis, List<StackTraceElement> stack) {}
@@ -39,7 +39,7 @@ final class ThreadProfile {
   }
 
   /**
-   * Adds an interval in which the thread has used this processor time, and its state at the end.
+   * Adds an interval in which the thread has used this processor time, and its state at the start.
    */
   void addInterval(long startMillis, long endMillis, long nanos, State state) {
     intervals.put(endMillis, startMillis);

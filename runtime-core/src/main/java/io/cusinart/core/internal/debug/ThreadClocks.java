@@ -13,8 +13,12 @@ import java.util.stream.Stream;
 
 /** Reads the processor times of the platform threads of this JVM. Not thread-safe. */
 final class ThreadClocks {
+  private record Reading(long totalNanos, State state) {
+    static final Reading OF_NEW_THREAD = new Reading(0, State.PARKED);
+  }
+
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-  private Map<Long, Long> totals = Map.of();
+  private Map<Long, Reading> readings = Map.of();
   private long readNanos;
 
   /** Creates the clocks, whose first interval begins now. */
@@ -26,31 +30,32 @@ final class ThreadClocks {
   List<ThreadTimeEvent> read() {
     long now = System.nanoTime();
     var events = new ArrayList<ThreadTimeEvent>();
-    var next = new HashMap<Long, Long>();
+    var next = new HashMap<Long, Reading>();
     for (Thread thread : platformThreads()) {
       // It is negative if the thread has ended, or if a program has turned the clocks off.
       long total = threads.getThreadCpuTime(thread.threadId());
-      long used = total - totals.getOrDefault(thread.threadId(), 0L);
-      if (total >= 0) {
-        next.put(thread.threadId(), total);
-        if (used > 0) {
-          events.add(eventOf(thread, used, now - readNanos));
-        }
+      Reading before = readings.getOrDefault(thread.threadId(), Reading.OF_NEW_THREAD);
+      if (total > before.totalNanos()) {
+        events.add(eventOf(thread, before, total, now - readNanos));
+        next.put(thread.threadId(), new Reading(total, stateOf(thread)));
+      } else {
+        next.put(thread.threadId(), new Reading(before.totalNanos(), State.PARKED));
       }
     }
-    totals = next;
+    readings = next;
     readNanos = now;
     return events;
   }
 
-  private ThreadTimeEvent eventOf(Thread thread, long usedNanos, long intervalNanos) {
+  private ThreadTimeEvent eventOf(
+      Thread thread, Reading before, long totalNanos, long intervalNanos) {
     ThreadGroup group = thread.getThreadGroup();
     boolean carrier = group != null && group.getName().equals(ThreadTimeEvent.CARRIER_GROUP);
     var event = new ThreadTimeEvent();
     event.threadId = carrier ? ThreadTimeEvent.VIRTUAL_THREADS : thread.threadId();
     event.interval = intervalNanos;
-    event.processorTime = usedNanos;
-    event.state = stateOf(thread).name();
+    event.processorTime = totalNanos - before.totalNanos();
+    event.state = before.state().name();
     return event;
   }
 

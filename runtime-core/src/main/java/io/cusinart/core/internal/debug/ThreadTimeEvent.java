@@ -21,7 +21,10 @@ public final class ThreadTimeEvent extends Event {
   /** The name of the JDK's group of the threads that carry virtual ones. */
   public static final String CARRIER_GROUP = "CarrierThreads";
 
-  /** The activity of a thread at the end of the interval. */
+  /**
+   * The activity of a thread at the start of the interval. That at its end would be biased: a loop
+   * without a safepoint can hold up the reading, which then always finds the code behind the loop.
+   */
   public enum State {
     JAVA,
     NATIVE,
