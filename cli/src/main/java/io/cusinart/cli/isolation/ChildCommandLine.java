@@ -95,6 +95,8 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
                 .withAotCache()
                 .plusJvmArgs(ownOptions().filter(INHERITED_OPTION.asMatchPredicate()).toList())
                 .plusJvmArgs("-XX:+UseSerialGC", "-Xmx" + (heapBytes >> 20) + "m")
+                // That collector's loops have no safepoints, and so no lines for a profile.
+                .plusJvmArgs("-XX:+DebugNonSafepoints")
                 .plusJvmArgs(CommandJvm.crashReportOptions())
                 .plusJvmArgs(prepareReports())
                 .withArgs(socket.toString())
