@@ -12,11 +12,10 @@ import io.cusinart.core.Replay;
 import io.cusinart.core.datadir.AtomicFile;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.code.CodeFile;
+import io.cusinart.core.internal.debug.FailedTask;
 import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.internal.debug.TaskRecording;
-import io.cusinart.core.internal.debug.TaskSummary;
 import io.cusinart.core.internal.files.OutputFile;
-import io.cusinart.core.jobs.JobStatus;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.ShutdownGuard;
 import java.io.IOException;
@@ -52,10 +51,6 @@ import picocli.CommandLine.Spec;
     description =
         "Runs a failed or running task again on this machine, with its exact input. To test a fix, pass the edited .java file with --lib. Without TASK, lists the latest failed tasks.")
 public final class ReplayCommand implements Callable<Integer> {
-  private static final int MAX_LISTED = 20;
-  private static final int MAX_FAILURE_CHARS = 120;
-  private static final String ROW = "%-26s %-12s %9s  %-24s %s%n";
-
   @Parameters(
       arity = "0..1",
       paramLabel = "TASK",
@@ -140,29 +135,15 @@ public final class ReplayCommand implements Callable<Integer> {
 
   private int listFailures() {
     PrintWriter out = spec.commandLine().getOut();
-    List<TaskSummary> failures =
+    List<FailedTask> failures =
         new WorkerQueries(endpoint, spec.commandLine().getErr())
-                .askAll(ReplayCommands.SERVICE, ReplayCommands.LIST, Map.of(), TaskSummary[].class)
+                .askAll(ReplayCommands.SERVICE, ReplayCommands.LIST, Map.of(), FailedTask[].class)
                 .stream()
                 .flatMap(answer -> Arrays.stream(answer.reply()))
-                .sorted(Comparator.comparingLong(TaskSummary::epochMillis).reversed())
-                .limit(MAX_LISTED)
+                .sorted(Comparator.comparingLong(FailedTask::epochMillis).reversed())
+                .limit(ReplayCommands.MAX_LISTED)
                 .toList();
-    if (failures.isEmpty()) {
-      out.println("no task has thrown an exception or timed out since the workers started");
-      return ExitStatus.DONE;
-    }
-    out.printf(ROW, "TASK", "NODE", "AGO", "COMPUTATION", "EXCEPTION");
-    for (TaskSummary each : failures) {
-      String failure = each.failure().lines().findFirst().orElse("");
-      out.printf(
-          ROW,
-          each.task(),
-          each.node(),
-          JobStatus.formatMillis(Math.max(0, System.currentTimeMillis() - each.epochMillis())),
-          each.computation(),
-          failure.substring(0, Math.min(failure.length(), MAX_FAILURE_CHARS)));
-    }
+    new FailedTaskTable(failures, System.currentTimeMillis()).lines().forEach(out::println);
     return ExitStatus.DONE;
   }
 

@@ -34,7 +34,7 @@ record TaskDownload(Endpoint endpoint, String address, TaskId task) {
             .map(answer -> new TaskDownload(endpoint, answer.worker().address(), task))
             .orElseThrow(() ->
                 new RuntimeFailure.Invalid(
-                    "no worker has task %s; workers keep running tasks, and the latest ones that threw an exception or timed out, until they restart; `cusinart replay` lists them"
+                    "no worker has task %s; workers keep running tasks, and the latest ones that threw an exception or timed out, until they restart, but no calls of actors; `cusinart replay` lists them"
                         .formatted(task)));
   }
 

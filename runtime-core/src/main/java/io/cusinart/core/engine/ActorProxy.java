@@ -7,6 +7,7 @@ import io.cusinart.core.execution.Tells;
 import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.handles.SpawnedHandle;
 import io.cusinart.core.internal.handles.SpawnedHandle.Caller;
+import io.cusinart.core.internal.spawned.UnansweredCalls;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +37,14 @@ final class ActorProxy implements SpawnedHandle.Proxy {
     this.location = location;
     this.sender = new CallSender(node, key.codec(), location, this);
     this.reads = new ReadSender(node, key.codec(), location, sender);
+    node.census.add(this);
+  }
+
+  /** Returns this node's calls and reads that are queued or running. */
+  UnansweredCalls.Group unansweredCalls() {
+    ActorAddress actor = location.address();
+    return new UnansweredCalls.Group(
+        actor.node().value(), actor.type(), (long) sender.unanswered() + reads.unanswered());
   }
 
   @Override

@@ -41,6 +41,10 @@ final class CallQueue<C extends CallQueue.Call> {
     return idle;
   }
 
+  synchronized int size() {
+    return calls.size();
+  }
+
   /** Returns the calls to send, which stay in the queue. If there are none, sending has ended. */
   synchronized List<C> nextBatch() {
     var batch = new ArrayList<C>();

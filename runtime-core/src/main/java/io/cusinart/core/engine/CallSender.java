@@ -107,6 +107,10 @@ final class CallSender implements Tells.Receiver {
     return queue.whenAnswered();
   }
 
+  int unanswered() {
+    return queue.size();
+  }
+
   void add(QueuedCall call) {
     account.add(call.size());
     if (queue.add(call)) {

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,7 @@ final class ReadSender {
   private final CallSender calls;
   private final Semaphore inFlight = new Semaphore(ReadTask.MAX_RUNNING, true);
   private final AtomicLong unansweredBytes = new AtomicLong();
+  private final AtomicInteger unansweredReads = new AtomicInteger();
 
   ReadSender(
       SpawnedActors node, UserObjectCodec codec, ActorMonitor.Location location, CallSender calls) {
@@ -67,9 +69,14 @@ final class ReadSender {
               RETRY_INTERVAL));
       return read.result;
     }
+    unansweredReads.incrementAndGet();
     Thread thread = Thread.ofVirtual().name("cusinart-read").start(read::run);
     var _ = read.result.whenComplete((_, _) -> read.abandon(thread));
     return read.result;
+  }
+
+  int unanswered() {
+    return unansweredReads.get();
   }
 
   private final class Read {
@@ -113,6 +120,7 @@ final class ReadSender {
       } finally {
         ended = true;
         unansweredBytes.addAndGet(-size());
+        unansweredReads.decrementAndGet();
       }
       var _ = failure == null ? result.complete(value) : result.completeExceptionally(failure);
     }

@@ -32,9 +32,9 @@ final class SharedJob {
     }
   }
 
-  /** Tests if the job is in the list of jobs. */
-  boolean isListed() {
-    return progress.isPresent();
+  /** Returns the entry in the list of jobs; empty if the job is not listed. */
+  Optional<JobProgress> progress() {
+    return progress;
   }
 
   /** Counts an outcome. The first one without a result ends the job. */

@@ -48,6 +48,7 @@ final class SpawnedActors {
   private final JobReporter reporter;
   final ActorPlacer placer;
   final ActorMonitor monitor;
+  final CallCensus census;
   private final Map<Key, WeakReference<ActorProxy>> proxies = new WeakHashMap<>();
   final CallBudget budget = new CallBudget(Runtime.getRuntime().maxMemory());
   private final ProgramTells program;
@@ -63,6 +64,7 @@ final class SpawnedActors {
     this.tasks = new ActorTasks(engine);
     this.placer = new ActorPlacer(tasks, loads, new SplittableRandom());
     this.monitor = new ActorMonitor(kernel, tasks, this::warnOfRestart);
+    this.census = new CallCensus(kernel);
     placer.onMembership(kernel.membership().now());
     var _ = kernel.membership().onChange(placer::onMembership);
     this.nodes = kernel.service(NodeManager.class);

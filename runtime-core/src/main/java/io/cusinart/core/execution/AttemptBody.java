@@ -41,15 +41,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the user's code of one attempt: decodes the computation and its input, calls the body, and
  * encodes the result. Used by one thread, except for the methods that describe the attempt.
  */
 final class AttemptBody {
-  private static final Logger LOG = LoggerFactory.getLogger(AttemptBody.class);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
   private final TaskAttempt attempt;
@@ -62,7 +59,7 @@ final class AttemptBody {
   private volatile @Nullable String resultKey;
   private volatile @Nullable Class<?> computationClass;
   private volatile @Nullable String declaredName;
-  private volatile RunningAttempt.@Nullable Failure firstFailure;
+  private volatile @Nullable AttemptFailures failures;
   private volatile @Nullable ExitTrap trap;
   private volatile @Nullable ExitError ignoredExit;
   private volatile RuntimeFailure.@Nullable Invalid missingService;
@@ -95,6 +92,10 @@ final class AttemptBody {
     computationClass = type;
     declaredName = name;
     if (isolated != null) {
+      // For a lambda, a child JVM sends its generated name, and the class that declares it.
+      if (name != null && name.contains("$$Lambda")) {
+        declaredName = "lambda in " + type.getName();
+      }
       isolated.recordStart();
     }
   }
@@ -381,33 +382,25 @@ final class AttemptBody {
     Optional.ofNullable(scope.output()).ifPresent(each -> attempt.replies.holdUntil(each.flush()));
   }
 
-  /** Returns a task of this attempt; empty if the computation was not decoded. */
-  Optional<TaskSnapshot> snapshot(TaskId id, Payload input) {
+  /** Returns a task of this attempt. */
+  TaskSnapshot snapshot(TaskId id, Payload input) {
     Class<?> type = computationClass;
-    return type == null
-        ? Optional.empty()
-        : Optional.of(new TaskSnapshot(id, task, type, input, build()));
+    String name = declaredName().orElseGet(() -> type == null ? "" : RunningAttempt.nameOf(type));
+    var whole = new TaskSnapshot(id, task, name, type, input, build());
+    return whole.isOfActor() ? whole.withoutReplay() : whole;
   }
 
-  /** Keeps a failed task or element for a replay, and returns its error. */
-  Reply.Flaw recordFailure(TaskId id, Payload input, Reply.Flaw flaw) {
-    if (firstFailure == null) {
-      firstFailure = new RunningAttempt.Failure(id, flaw.type());
+  /** Returns the failures of the attempt, which are created on demand since few tasks have any. */
+  synchronized AttemptFailures failures() {
+    if (failures == null) {
+      failures = new AttemptFailures(attempt);
     }
-    snapshot(id, input).ifPresent(each -> keepForReplay(each, flaw));
-    return flaw;
-  }
-
-  void keepForReplay(TaskSnapshot failed, Reply.Flaw flaw) {
-    try {
-      context.services().scopes().get().recordFailure(failed, flaw);
-    } catch (RuntimeException | Error notKept) { // the submitter must still get its reply
-      LOG.debug("Task [{}] was not kept for a replay", failed.id(), notKept);
-    }
+    return failures;
   }
 
   Optional<RunningAttempt.Failure> firstFailure() {
-    return Optional.ofNullable(firstFailure);
+    AttemptFailures known = failures;
+    return known == null ? Optional.empty() : known.first();
   }
 
   Optional<Class<?>> computationClass() {
@@ -470,7 +463,9 @@ final class AttemptBody {
   private Reply.Threw threw(Throwable thrown) {
     Reply.Flaw text = ThrowableFormatter.of(thrown);
     Reply.Flaw flaw =
-        task.elements() == null ? recordFailure(attempt.id(), task.input(), text) : text;
+        task.elements() == null
+            ? failures().recordException(attempt.id(), task.input(), text)
+            : text;
     return complete(flaw, thrown, 0).toReply(task.key(), attempt.timing());
   }
 

@@ -1,8 +1,7 @@
 package io.cusinart.core.execution;
 
-import static io.cusinart.core.execution.ThrowableFormatter.ACTOR_PACKAGE;
-
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.context.ActorHeader;
 import io.cusinart.core.internal.exceptions.BodyFrames;
 import io.cusinart.core.internal.exceptions.ProgramLines;
 import io.cusinart.core.internal.isolation.ChildJvms;
@@ -13,8 +12,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a submitter where the body of an attempt is. At the attempt's timeout, it also keeps the
- * running task for a replay, and warns the program. Thread-safe.
+ * Tells a submitter where the body of an attempt is. At the attempt's timeout, it also records the
+ * running task as failed, and warns the program. Thread-safe.
  */
 final class AttemptLocator {
 
@@ -61,9 +60,12 @@ final class AttemptLocator {
             timedOut,
             ranNanos,
             ThrowableFormatter.cut(String.join("\n", frames), ThrowableFormatter.MAX_STACK_CHARS)));
-    // Tasks of the runtime's services have no line of a program. An actor's call has no replay.
-    if (timedOut && frames.stream().noneMatch(each -> each.contains(ACTOR_PACKAGE))) {
-      ProgramLines.find(frames).ifPresent(line -> keep(task, line, timeoutOf(ranNanos, frames)));
+    if (timedOut) {
+      Optional<String> line = ProgramLines.find(frames);
+      // Tasks of the runtime's services have neither a line of a program nor a job.
+      if (line.isPresent() || view.describeInput(task).isPresent()) {
+        keep(task, line, timeoutOf(ranNanos, frames));
+      }
     }
   }
 
@@ -92,16 +94,18 @@ final class AttemptLocator {
    * Records the task on another thread, because that encodes its shared values. A body that ends
    * waits for the recording before it releases its inputs.
    */
-  private void keep(TaskId task, String line, Reply.Flaw flaw) {
-    // A task that waits for its own is not the one to warn of.
-    boolean warns = !view.waitsForTasks();
+  private void keep(TaskId task, Optional<String> line, Reply.Flaw flaw) {
+    AttemptFailures failures = attempt.body().failures();
+    // A task that waits for its own is not the one to warn of. An actor's call has no replay.
+    boolean warns =
+        !view.waitsForTasks() && !ActorHeader.isIn(attempt.task().originOrNone().headers());
     Runnable recording =
         () ->
             runOnce(() -> {
-              if (warns) {
-                warn(task, line);
+              if (failures.mark(task, flaw)) {
+                line.filter(_ -> warns).ifPresent(each -> warn(task, each));
+                view.snapshot(task).ifPresent(each -> failures.keep(each, flaw));
               }
-              view.snapshot(task).ifPresent(each -> attempt.body().keepForReplay(each, flaw));
             });
     if (attempt.body().views.beforeClose(recording)) {
       Thread.ofVirtual().name("cusinart-timeout").start(recording);

@@ -181,8 +181,8 @@ final class BatchAttempt {
         sendAll();
         return false;
       }
-      TaskId id = Request.Elements.idOf(attempt.id(), elements.indexOf(position));
-      Flaw flaw = attempt.body().recordFailure(id, inputs.encoded(), ThrowableFormatter.of(thrown));
+      Flaw flaw = ThrowableFormatter.of(thrown);
+      var _ = attempt.body().failures().recordException(currentTask(), inputs.encoded(), flaw);
       addFlaw(attempt.body().complete(flaw, thrown, position));
       return true;
     }
@@ -215,6 +215,10 @@ final class BatchAttempt {
     }
   }
 
+  private TaskId currentTask() {
+    return new RunningAttempt(attempt).currentTask();
+  }
+
   private static Flaw unusable(String message) {
     return new Flaw("", message, "");
   }
@@ -231,7 +235,7 @@ final class BatchAttempt {
     }
     results.addNothing();
     flaws.add(flaw);
-    attempt.context().services().scopes().get().recordFailedElement();
+    attempt.body().failures().recordFlaw(currentTask(), inputs.encoded(), flaw);
     flawBytes += bytes;
   }
 

@@ -119,6 +119,16 @@ public final class BodyThreads {
   }
 
   /**
+   * Records a failure that the calling thread's body returns within its result, as the failed call
+   * of an actor. It is ignored if a cancellation may have caused it.
+   */
+  public static void recordFailure(Reply.Flaw flaw) {
+    if (BODY.get() instanceof TaskAttempt attempt && !attempt.cancelled()) {
+      attempt.body().failures().recordFlaw(attempt.id(), attempt.task().input(), flaw);
+    }
+  }
+
+  /**
    * Performs an action on behalf of this body: tasks that it submits become tasks of the body,
    * regardless of the calling thread. Has no effect on a thread that already runs a body.
    */

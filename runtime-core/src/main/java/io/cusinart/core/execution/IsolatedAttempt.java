@@ -237,7 +237,11 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
       case Reply.Completed(_, Payload result, _, _, boolean reused) ->
           new Reply.Completed(key, result, timing(), null, reused);
       case Reply.Threw threw ->
-          attempt.body().recordFailure(context.id(), input, threw.flaw()).toReply(key, timing());
+          attempt
+              .body()
+              .failures()
+              .recordException(context.id(), input, threw.flaw())
+              .toReply(key, timing());
       case Reply.Foreign(_, long identity, String text) -> new Reply.Foreign(key, identity, text);
       case Reply.Refused(_, var reason, String text, Duration delay) ->
           new Reply.Refused(key, reason, text, delay);
@@ -285,7 +289,7 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
     attempt.setFetching(true);
     if (context instanceof ElementContext && reply instanceof Reply.Threw threw) {
       attempt.body().views.onTaskEnd(false);
-      var _ = attempt.body().recordFailure(context.id(), input, threw.flaw());
+      var _ = attempt.body().failures().recordException(context.id(), input, threw.flaw());
     }
     return reply;
   }

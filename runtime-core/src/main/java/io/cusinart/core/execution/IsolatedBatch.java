@@ -104,7 +104,10 @@ final class IsolatedBatch implements ChildJvms.Slice {
       sendResults();
     }
     if (!outcome.flaws().isEmpty()) {
-      attempt.context().services().scopes().get().recordFailedElement();
+      attempt
+          .body()
+          .failures()
+          .recordFlaw(element.id(), inputs.get(position), outcome.flaws().getFirst());
       if (position == 0) {
         // The retry of the first element has the id of the batch, and must not wait for the rest.
         var _ = attempt.recall();

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 /** A read-only view of an attempt that waits or runs on this worker, for debugging. Thread-safe. */
 public final class RunningAttempt {
   /**
-   * A task, or an element of a batch, that has thrown an exception.
+   * A task, or an element of a batch, that has failed or timed out.
    *
    * @param type the class name of the exception
    */
@@ -24,6 +24,13 @@ public final class RunningAttempt {
 
   RunningAttempt(TaskAttempt attempt) {
     this.attempt = attempt;
+  }
+
+  /** Returns the name of a computation's class for people. */
+  public static String nameOf(Class<?> computation) {
+    return computation.isHidden()
+        ? "lambda in " + computation.getNestHost().getName()
+        : computation.getName();
   }
 
   /** Returns the request that the attempt carries out. */
@@ -56,7 +63,7 @@ public final class RunningAttempt {
     return attempt.startedNanos();
   }
 
-  /** Returns the first exception that the computation has thrown. */
+  /** Returns the first failure of an input. */
   public Optional<Failure> firstFailure() {
     return attempt.body().firstFailure();
   }
@@ -93,7 +100,7 @@ public final class RunningAttempt {
         .map(input -> input.describeInput() + " of " + input.describeJob());
   }
 
-  /** Returns a task of this attempt; empty if it has none with this id, or has not started. */
+  /** Returns a task of this attempt; empty if it has none with this id. */
   public Optional<TaskSnapshot> snapshot(TaskId task) {
     Payload inputs = request().input();
     return positionOf(task).stream()
@@ -102,7 +109,7 @@ public final class RunningAttempt {
                 ? inputs
                 : BatchDecoder.only(BatchDecoder.select(inputs, new int[] {position})))
         .findFirst()
-        .flatMap(input -> attempt.body().snapshot(task, input));
+        .map(input -> attempt.body().snapshot(task, input));
   }
 
   /** Returns the element that runs now, or ran last; the attempt's id if it is no batch. */
@@ -110,7 +117,8 @@ public final class RunningAttempt {
     Request.Elements elements = request().elements();
     return elements == null
         ? attempt.id()
-        : Request.Elements.idOf(attempt.id(), elements.indexOf(attempt.cursor().started() - 1));
+        : Request.Elements.idOf(
+            attempt.id(), elements.indexOf(Math.max(0, attempt.cursor().started() - 1)));
   }
 
   /** An element of a batch, and its duration. */

@@ -104,7 +104,7 @@ final class TaskAttempt implements Runnable, TaskContext, QueuedAttempt, Calling
     if (markEnded()) {
       listener.onEnd(task, heldNanos());
       replies.sendLast(context.load().addTo(reply));
-      context.services().scopes().get().recordEnd(new RunningAttempt(this), reply);
+      AttemptFailures.recordEnd(this, reply);
     }
   }
 
@@ -245,7 +245,7 @@ final class TaskAttempt implements Runnable, TaskContext, QueuedAttempt, Calling
         phase = Phase.ENDED;
       }
       listener.onEnd(task, System.nanoTime() - startedNanos());
-      replies.sendLast(new Reply.Unusable(task.key(), SystemExitCall.message()));
+      endWithoutBody(new Reply.Unusable(task.key(), SystemExitCall.message()));
     }
     return call;
   }
@@ -286,8 +286,13 @@ final class TaskAttempt implements Runnable, TaskContext, QueuedAttempt, Calling
     // A body that has tried to exit was not cancelled yet, and must start no further elements.
     cancel();
     listener.onEnd(task, ranNanos);
-    replies.sendLast(exit.orElseGet(() -> new Reply.GivenUp(task.key(), true)));
+    endWithoutBody(exit.orElseGet(() -> new Reply.GivenUp(task.key(), true)));
     return true;
+  }
+
+  private void endWithoutBody(Reply last) {
+    replies.sendLast(last);
+    AttemptFailures.recordEndLater(this, last);
   }
 
   long startedNanos() {

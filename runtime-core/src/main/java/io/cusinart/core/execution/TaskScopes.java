@@ -31,7 +31,7 @@ public interface TaskScopes {
    */
   TaskScope open(Request.RunTask task, CallingBody body);
 
-  /** Keeps a task whose body has thrown or timed out, so that it can be replayed. */
+  /** Counts and keeps a task or an element that has failed or timed out. May block. */
   void recordFailure(TaskSnapshot task, Reply.Flaw flaw);
 
   /** Records an isolated attempt whose computation was decoded, before its body runs. */
@@ -44,9 +44,6 @@ public interface TaskScopes {
   default boolean isChildJvm() {
     return false;
   }
-
-  /** Records that an element of a batch has failed. */
-  default void recordFailedElement() {}
 
   /** Returns the environment of a task's program. May block. */
   default ProgramEnvironment environmentOf(Request.RunTask task) {

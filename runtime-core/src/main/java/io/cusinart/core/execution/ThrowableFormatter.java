@@ -61,7 +61,7 @@ final class ThrowableFormatter {
 
   private static final String RUNTIME_PACKAGE = ThrowableFormatter.class.getPackageName() + ".";
   private static final String CALLABLE_ADAPTER = "io.cusinart.core.engine.CallableComputation";
-  static final String ACTOR_PACKAGE = "io.cusinart.core.internal.spawned.";
+  private static final String ACTOR_PACKAGE = "io.cusinart.core.internal.spawned.";
   private static final StackTraceElement[] NO_FRAMES = {};
 
   private final StringBuilder text = new StringBuilder();

@@ -1,6 +1,5 @@
 package io.cusinart.core.jobs;
 
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 
@@ -35,7 +34,7 @@ final class JobList {
   synchronized List<JobStatus> list(long nowNanos) {
     return reports.sequencedValues().reversed().stream()
         .map(each -> current(each, nowNanos))
-        .sorted(Comparator.comparingLong(each -> each.runs() ? -each.elapsedMillis() : 1))
+        .sorted(JobStatus.RUNNING_FIRST)
         .toList();
   }
 

@@ -1,6 +1,7 @@
 package io.cusinart.core.jobs;
 
 import io.cusinart.api.Outcome;
+import io.cusinart.core.internal.context.JobInput;
 import java.util.List;
 
 /** Counts the outcomes of a job, and estimates its rate and remaining time. Thread-safe. */
@@ -31,6 +32,11 @@ public final class JobProgress {
     this.start = new Mark(0, nowNanos);
     this.older = start;
     this.newer = start;
+  }
+
+  /** Returns the name and the id of the job, as its tasks carry them. */
+  public String label() {
+    return JobInput.labelOf(name, id);
   }
 
   /** Counts outcomes. */

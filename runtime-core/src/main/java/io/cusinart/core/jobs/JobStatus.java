@@ -1,6 +1,7 @@
 package io.cusinart.core.jobs;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Locale;
 
 /**
@@ -24,6 +25,10 @@ public record JobStatus(
     long elapsedMillis,
     double perSecond,
     long remainingMillis) {
+  /** Puts the running jobs first, the oldest at the top, and keeps the order of the others. */
+  public static final Comparator<JobStatus> RUNNING_FIRST =
+      Comparator.comparingLong(each -> each.runs() ? -each.elapsedMillis() : 1);
+
   static final String RUNNING = "running";
 
   /**
@@ -36,11 +41,13 @@ public record JobStatus(
    */
   public record Inputs(long done, long failed, long total, long reused) {}
 
-  boolean runs() {
+  /** Tests if the job was running at this report. */
+  public boolean runs() {
     return state.equals(RUNNING);
   }
 
-  JobStatus asUnknown() {
+  /** Returns this job after its submitter has stopped reporting. */
+  public JobStatus asUnknown() {
     return new JobStatus(id, name, submitter, "unknown", inputs, elapsedMillis, perSecond, -1);
   }
 

@@ -20,15 +20,25 @@ import java.util.function.Supplier;
  * The command that lists a report of this node and of each worker that replies. Thread-safe.
  *
  * @param <T> type of a report
+ * @param peers returns the other nodes to ask
  * @param ask asks a worker, with a deadline; its result is empty if the worker does not reply
  * @param nameOf returns the name of a report's node
  */
 public record WorkerListCommand<T>(
-    Membership membership,
+    Supplier<List<PeerId>> peers,
     Supplier<T> own,
     Function<PeerId, CompletionStage<Optional<T>>> ask,
     Function<T, String> nameOf)
     implements Admin.Handler {
+
+  /** Creates the command that asks the trusted workers. */
+  public WorkerListCommand(
+      Membership membership,
+      Supplier<T> own,
+      Function<PeerId, CompletionStage<Optional<T>>> ask,
+      Function<T, String> nameOf) {
+    this(() -> membership.now().trustedOthers(), own, ask, nameOf);
+  }
 
   @Override
   public boolean changes(String verb) {
@@ -40,8 +50,7 @@ public record WorkerListCommand<T>(
     if (!command.verb().equals("list")) {
       throw new RuntimeFailure.Invalid("the verb must be list but is [" + command.verb() + "]");
     }
-    List<CompletionStage<Optional<T>>> calls =
-        membership.now().trustedOthers().stream().map(ask).toList();
+    List<CompletionStage<Optional<T>>> calls = peers.get().stream().map(ask).toList();
     var all = new ArrayList<>(List.of(own.get()));
     calls.forEach(call -> Stages.join(call).ifPresent(all::add));
     all.sort(Comparator.comparing(nameOf));

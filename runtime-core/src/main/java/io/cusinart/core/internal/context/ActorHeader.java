@@ -51,7 +51,8 @@ public final class ActorHeader {
     return CALL.equals(headers.get(NAME));
   }
 
-  static boolean isIn(Map<String, String> headers) {
+  /** Tests if a task creates an actor, or is for an existing one. */
+  public static boolean isIn(Map<String, String> headers) {
     return headers.containsKey(NAME);
   }
 

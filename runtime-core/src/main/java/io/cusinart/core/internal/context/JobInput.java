@@ -10,12 +10,14 @@ import java.util.Optional;
  * The place of a task in its job, or that of the first element of a batch. It travels as a header
  * that neither nested tasks nor propagators see. Immutable.
  *
+ * @param job the name of the job, which a line break and its {@linkplain #labelOf id} may follow
  * @param pattern the name of the input, in which {@code #} stands for the index
  * @param index the position among the inputs of the job
  */
 public record JobInput(String job, String pattern, long index) {
   private static final String NAME = "cusinart.job";
   private static final int MAX_CHARS = 200;
+  private static final int ID_CHARS = 8;
 
   /** Shortens the texts, and replaces halves of surrogate pairs, which cannot be sent. */
   public JobInput {
@@ -26,6 +28,11 @@ public record JobInput(String job, String pattern, long index) {
   private static String shorten(String text) {
     String start = text.substring(0, Math.min(text.length(), MAX_CHARS));
     return new String(start.getBytes(UTF_8), UTF_8);
+  }
+
+  /** Returns the value of {@link #job} for the job with this name and this id of eight digits. */
+  public static String labelOf(String name, String id) {
+    return name.substring(0, Math.min(name.length(), MAX_CHARS - ID_CHARS - 1)) + "\n" + id;
   }
 
   /** Reads the header; empty if it is missing or malformed. */
@@ -76,9 +83,20 @@ public record JobInput(String job, String pattern, long index) {
     return new JobInput(job, pattern, index + places);
   }
 
+  /** Returns the id of the job; empty if its submitter has the previous release. */
+  public String jobId() {
+    int start = job.length() - ID_CHARS;
+    return start > 0 && job.charAt(start - 1) == '\n' ? job.substring(start) : "";
+  }
+
+  /** Returns the name of the job. */
+  public String jobName() {
+    return jobId().isEmpty() ? job : job.substring(0, job.length() - ID_CHARS - 1);
+  }
+
   /** Returns the name of the job as one line. */
   public String describeJob() {
-    return HealthIssue.oneLine(job, MAX_CHARS);
+    return HealthIssue.oneLine(jobName(), MAX_CHARS);
   }
 
   /** Returns a name such as {@code input 7} or {@code partition 7}. */

@@ -19,7 +19,7 @@ public final class ReplayCommands {
   /** The name of the service, whose commands take the role {@code debug}. */
   public static final String SERVICE = "cusinart-replay";
 
-  /** The verb that returns the {@link TaskSummary summaries} of the latest failures. */
+  /** The verb that returns the latest {@link FailedTask failures}. */
   public static final String LIST = "list";
 
   /** The verb that takes a {@link Fetch} and returns a {@link Chunk}. */
@@ -28,7 +28,11 @@ public final class ReplayCommands {
   /** The verb that returns the failure of one task, as a list that is empty if none is kept. */
   public static final String DESCRIBE = "describe";
 
-  private static final int MAX_LISTED = 20;
+  /** The verb that takes a {@link FailurePage.Query} and returns a {@link FailurePage}. */
+  public static final String PAGE = "page";
+
+  /** The maximum number of failures in the reply to {@link #LIST}. */
+  public static final int MAX_LISTED = 20;
 
   /**
    * A request for a part of a task's recording, or of a file of its build.
@@ -66,13 +70,13 @@ public final class ReplayCommands {
   public VerbTable verbs() {
     return VerbTable.EMPTY
         .withQuery(LIST, _ -> CommandJson.write(recorder.latest(MAX_LISTED)))
+        .withQuery(PAGE, CommandJson.typed(FailurePage.Query.class, recorder::page))
         .withQuery(DESCRIBE, CommandJson.typed(Fetch.class, this::describe))
         .withQuery(FETCH, CommandJson.typed(Fetch.class, this::fetch));
   }
 
-  private List<TaskSummary> describe(Fetch request) {
-    return recorder.find(TaskId.parse(request.task())).map(TaskRecording::summary).stream()
-        .toList();
+  private List<FailedTask> describe(Fetch request) {
+    return recorder.findFailure(TaskId.parse(request.task())).stream().toList();
   }
 
   private Chunk fetch(Fetch request) {
@@ -107,6 +111,6 @@ public final class ReplayCommands {
             attempts.get().stream()
                 .flatMap(attempt -> attempt.snapshot(task).stream())
                 .findFirst()
-                .map(running -> recorder.record(running, "", "")));
+                .flatMap(recorder::recordRunning));
   }
 }

@@ -3,7 +3,7 @@ package io.cusinart.core.internal.debug;
 /**
  * The description of a recorded task. Immutable.
  *
- * @param computation the class name of the computation
+ * @param computation the name of the computation
  * @param failure the exception's class and message; empty if the task was still running
  * @param stack the exception's stack trace, or empty
  */

@@ -1,6 +1,7 @@
 package io.cusinart.core.internal.history;
 
 import io.cusinart.core.execution.RunningAttempt;
+import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.internal.context.TimedRun;
 import io.cusinart.core.internal.history.TimelinePage.State;
 import io.cusinart.core.protocol.Reply;
@@ -30,11 +31,17 @@ public final class AttemptHistory {
   /** The number of classes of length. Each begins at four times the length of the one before. */
   private static final int LENGTHS = 8;
 
+  /** Shorter inputs are not ranked, because that would add noticeably to their cost. */
+  private static final long MIN_RANKED_NANOS = 1_000_000;
+
+  private static final int MAX_JOBS = 200;
   private static final long SECOND_NANOS = 1_000_000_000;
   private static final long SAMPLED_NOTICE_NANOS = 3 * SECOND_NANOS;
 
   private final String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
   private final TimedRuns runs = new TimedRuns();
+  private final TimedRuns jobs = new TimedRuns(MAX_JOBS);
+  private final long neverSkippedNanos;
   private final List<RateSampler> byLength;
   private final RateSampler exceptionalAttempts;
   private volatile long skippedNanos;
@@ -48,7 +55,8 @@ public final class AttemptHistory {
     byLength =
         Stream.generate(() -> new RateSampler(PER_SECOND, BURST, nowNanos)).limit(LENGTHS).toList();
     exceptionalAttempts = new RateSampler(PER_SECOND, BURST, nowNanos);
-    skippedNanos = nowNanos - SAMPLED_NOTICE_NANOS;
+    neverSkippedNanos = nowNanos - SAMPLED_NOTICE_NANOS;
+    skippedNanos = neverSkippedNanos;
   }
 
   /** Records an attempt that has ended with this reply, and returns false if it is left out. */
@@ -67,6 +75,9 @@ public final class AttemptHistory {
           attempt.startedInputs(),
           nowNanos - attempt.startedNanos());
     }
+    if (nowNanos - attempt.startedNanos() >= MIN_RANKED_NANOS) {
+      rankInJob(attempt, nowNanos);
+    }
     State state = stateOf(attempt, reply);
     boolean exceptional =
         state != State.COMPLETED
@@ -79,13 +90,22 @@ public final class AttemptHistory {
     return admitted;
   }
 
+  private void rankInJob(RunningAttempt attempt, long nowNanos) {
+    Optional<RunningAttempt.Element> element = attempt.slowestElement();
+    if (element.isEmpty() || element.get().nanos() >= MIN_RANKED_NANOS) {
+      NotableInput slowest = NotableInput.ofEnded(attempt, nowNanos);
+      String job = slowest.place().map(JobInput::jobId).orElse("");
+      if (!job.isEmpty()) {
+        jobs.record(job, slowest, "", 1, slowest.nanos());
+      }
+    }
+  }
+
   private static State stateOf(RunningAttempt attempt, Reply reply) {
-    return switch (reply) {
-      case Reply.Completed _, Reply.Finished _ ->
-          attempt.firstFailure().isPresent() ? State.FAILED : State.COMPLETED;
-      case Reply.GivenUp _ -> State.CANCELLED;
-      default -> State.FAILED;
-    };
+    if (attempt.firstFailure().isPresent()) {
+      return State.FAILED;
+    }
+    return reply instanceof Reply.GivenUp ? State.CANCELLED : State.COMPLETED;
   }
 
   boolean admit(boolean exceptional, long ranNanos, long nowNanos) {
@@ -113,6 +133,11 @@ public final class AttemptHistory {
   /** Returns the times of the run with this id. */
   RunTimes timesOf(String run) {
     return runs.find(run);
+  }
+
+  /** Returns the slowest inputs of the job with this id. */
+  List<InputTime> slowestOfJob(String job) {
+    return jobs.find(job).slowest();
   }
 
   synchronized void add(AttemptRecord ended) {
@@ -147,7 +172,16 @@ public final class AttemptHistory {
         nowNanos - skippedNanos < SAMPLED_NOTICE_NANOS,
         endedSpans,
         runningSpans,
-        inputs);
+        inputs,
+        completeMicros(nowNanos));
+  }
+
+  /** Attempts may have been left out for a second after the one that was noted. */
+  private long completeMicros(long nowNanos) {
+    long skipped = skippedNanos;
+    return skipped == neverSkippedNanos
+        ? Long.MAX_VALUE
+        : Math.max(0, nowNanos - skipped - SECOND_NANOS) / 1_000;
   }
 
   /** Converts records, and adds those of their inputs that say more than the span. */

@@ -1,10 +1,13 @@
 package io.cusinart.core.internal.history;
 
 import io.cusinart.core.execution.RunningAttempt;
-import io.cusinart.core.internal.debug.TaskRecorder;
+import io.cusinart.core.internal.context.ActorHeader;
 import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Request;
+import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.HealthIssue;
 import java.util.Optional;
+import java.util.zip.CRC32;
 
 /**
  * An attempt as the history keeps it. Immutable. It refers to no class or value of the user, so it
@@ -18,15 +21,19 @@ record AttemptRecord(
     long endNanos,
     TimelinePage.State state,
     Optional<RunningAttempt.Failure> failure,
-    NotableInput input) {
+    NotableInput input,
+    TimelinePage.Code code) {
 
   private static final int MAX_NAME_CHARS = 200;
+
+  /** Larger computations contain data, and their checksum would take time. */
+  private static final int MAX_CHECKED_BYTES = 1_024;
 
   private static final ClassValue<String> NAMES =
       new ClassValue<>() {
         @Override
         protected String computeValue(Class<?> type) {
-          return HealthIssue.oneLine(TaskRecorder.nameOf(type), MAX_NAME_CHARS);
+          return HealthIssue.oneLine(RunningAttempt.nameOf(type), MAX_NAME_CHARS);
         }
       };
 
@@ -41,7 +48,18 @@ record AttemptRecord(
         attempt.firstFailure(),
         state == TimelinePage.State.RUNNING
             ? NotableInput.ofRunning(attempt)
-            : NotableInput.ofEnded(attempt, nowNanos));
+            : NotableInput.ofEnded(attempt, nowNanos),
+        codeOf(attempt.request()));
+  }
+
+  private static TimelinePage.Code codeOf(Request.RunTask request) {
+    Payload computation = request.computation();
+    var checksum = new CRC32();
+    if (computation.size() <= MAX_CHECKED_BYTES) {
+      checksum.update(computation.array(), computation.offset(), computation.size());
+    }
+    return new TimelinePage.Code(
+        checksum.getValue(), ActorHeader.isIn(request.originOrNone().headers()));
   }
 
   static String nameOf(RunningAttempt attempt) {
@@ -63,7 +81,8 @@ record AttemptRecord(
         Math.max(0, nowNanos - startNanos) / 1_000,
         Math.max(0, endNanos - startNanos) / 1_000,
         state,
-        failure.map(AttemptRecord::describe).orElse(null));
+        failure.map(AttemptRecord::describe).orElse(null),
+        code);
   }
 
   private static TimelinePage.Failure describe(RunningAttempt.Failure failure) {

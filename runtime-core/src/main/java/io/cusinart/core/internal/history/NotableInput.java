@@ -36,6 +36,7 @@ record NotableInput(TaskId task, Optional<JobInput> place, long nanos) {
         task.toString(),
         place.map(JobInput::describeJob).orElse(otherwise),
         place.map(JobInput::describeInput).orElse(""),
-        nanos / 1_000);
+        nanos / 1_000,
+        place.map(JobInput::jobId).orElse(""));
   }
 }

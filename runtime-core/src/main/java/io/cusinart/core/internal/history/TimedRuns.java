@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.SequencedMap;
 
 /**
- * The slowest inputs of the latest {@linkplain TimedRun timed runs} on this worker, among all their
- * attempts and not a sample. Thread-safe.
+ * The slowest inputs of the latest {@linkplain TimedRun timed runs} or jobs on this worker, among
+ * all their attempts and not a sample. Thread-safe.
  */
 final class TimedRuns {
   static final int MAX_RUNS = 16;
@@ -33,8 +33,18 @@ final class TimedRuns {
     private final SequencedMap<String, Sum> sums = new LinkedHashMap<>();
   }
 
+  private final int maxRuns;
+
   // Guarded by this object. The last run is the one that was active most recently.
   private final SequencedMap<String, Run> runs = new LinkedHashMap<>();
+
+  TimedRuns() {
+    this(MAX_RUNS);
+  }
+
+  TimedRuns(int maxRuns) {
+    this.maxRuns = maxRuns;
+  }
 
   /**
    * Records an attempt that has ended.
@@ -46,11 +56,11 @@ final class TimedRuns {
       String id, NotableInput slowest, String computation, int inputs, long nanos) {
     Run run = runs.computeIfAbsent(id, _ -> new Run());
     runs.putLast(id, run);
-    if (runs.size() > MAX_RUNS) {
+    if (runs.size() > maxRuns) {
       runs.pollFirstEntry();
     }
     var kept = new Kept(slowest, computation);
-    String job = slowest.place().map(JobInput::job).orElse(computation);
+    String job = slowest.place().map(JobInput::jobName).orElse(computation);
     if (run.sums.size() < MAX_JOBS || run.sums.containsKey(job)) {
       run.sums.merge(job, new Sum(kept, inputs, nanos), Sum::plus);
     }

@@ -20,12 +20,16 @@ public final class TimelineCommand {
   /** The verb that takes a {@link Run} and returns {@link RunTimes}. */
   public static final String SLOWEST = "slowest";
 
-  private static final int MAX_RUNNING = 256;
+  /** The verb that takes a {@link Run} with the id of a job, and returns its slowest inputs. */
+  public static final String JOB = "job";
+
+  /** The maximum number of running attempts in a page. */
+  public static final int MAX_RUNNING = 256;
 
   /** The {@code history} and {@code last} of the previous page; null and 0 if there is none. */
   public record Cursor(@Nullable String history, long after) {}
 
-  /** The id of a timed run of a program. */
+  /** The id of a timed run of a program, or of a job. */
   public record Run(@Nullable String id) {}
 
   private final AttemptHistory history;
@@ -41,15 +45,16 @@ public final class TimelineCommand {
   public VerbTable verbs() {
     return VerbTable.EMPTY
         .withQuery(LIST, CommandJson.typed(Cursor.class, this::list))
-        .withQuery(SLOWEST, CommandJson.typed(Run.class, this::findTimes));
+        .withQuery(SLOWEST, CommandJson.typed(Run.class, run -> history.timesOf(idOf(run))))
+        .withQuery(JOB, CommandJson.typed(Run.class, job -> history.slowestOfJob(idOf(job))));
   }
 
-  private RunTimes findTimes(Run run) {
+  private static String idOf(Run run) {
     String id = run.id();
     if (id == null) {
-      throw new RuntimeFailure.Invalid("the parameter id must be the id of a timed run");
+      throw new RuntimeFailure.Invalid("the parameter id must be the id of a timed run or a job");
     }
-    return history.timesOf(id);
+    return id;
   }
 
   private TimelinePage list(Cursor cursor) {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param running attempts that have started and not ended
  * @param inputs by {@link Span#key}, the input that runs now or has taken longest, for the attempts
  *     of batches and of jobs
+ * @param completeMicros the time since an attempt was last left out; 0 from a worker of the
+ *     previous release
  */
 public record TimelinePage(
     String history,
@@ -24,7 +26,8 @@ public record TimelinePage(
     boolean sampled,
     List<Span> ended,
     List<Span> running,
-    Map<String, InputTime> inputs) {
+    Map<String, InputTime> inputs,
+    long completeMicros) {
 
   /** The state of an attempt on its worker. */
   public enum State {
@@ -47,6 +50,7 @@ public record TimelinePage(
    * @param ageMicros the time since the attempt started
    * @param ranMicros its duration so far
    * @param failure the first exception; null if there was none
+   * @param code null from a worker of the previous release
    */
   public record Span(
       String task,
@@ -56,13 +60,22 @@ public record TimelinePage(
       long ageMicros,
       long ranMicros,
       State state,
-      @Nullable Failure failure) {
+      @Nullable Failure failure,
+      @Nullable Code code) {
 
     /** Returns the text that identifies this attempt in a page. */
     public String key() {
       return task + "/" + attempt;
     }
   }
+
+  /**
+   * The computation of an attempt, beyond its name, which all lambdas of a class share.
+   *
+   * @param checksum that of the encoded computation with its captured values; 0 for a large one
+   * @param ofActor whether the attempt creates or calls an actor
+   */
+  public record Code(long checksum, boolean ofActor) {}
 
   /**
    * An exception, without its message, which may contain users' data.
@@ -79,7 +92,7 @@ public record TimelinePage(
     inputs = Map.copyOf(inputs);
   }
 
-  /** Creates a page without inputs. */
+  /** Creates a page without inputs, of a worker that has left out no attempt. */
   public TimelinePage(
       String history,
       long last,
@@ -87,6 +100,6 @@ public record TimelinePage(
       boolean sampled,
       List<Span> ended,
       List<Span> running) {
-    this(history, last, completed, sampled, ended, running, Map.of());
+    this(history, last, completed, sampled, ended, running, Map.of(), Long.MAX_VALUE);
   }
 }

@@ -1,7 +1,6 @@
 package io.cusinart.core.internal.programs;
 
 import io.cusinart.core.execution.RunningAttempt;
-import io.cusinart.core.internal.debug.TaskRecorder;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +46,7 @@ record Leftover(Kind kind, long program, String source, long count) {
   static String sourceOf(RunningAttempt attempt) {
     return attempt
         .declaredName()
-        .or(() -> attempt.computationClass().map(TaskRecorder::nameOf))
+        .or(() -> attempt.computationClass().map(RunningAttempt::nameOf))
         .orElse("");
   }
 

@@ -171,23 +171,16 @@ public final class WorkerSupport implements TaskScopes {
 
   @Override
   public void recordFailure(TaskSnapshot task, Reply.Flaw flaw) {
+    failures.countFailure();
     leftovers.onFailure(task, flaw);
     recorder.recordFailure(task, flaw);
   }
 
   @Override
   public void recordEnd(RunningAttempt attempt, Reply last) {
-    if (last instanceof Reply.Threw || last instanceof Reply.Unusable) {
-      failures.countFailure();
-    }
     if (history.record(attempt, last, System.nanoTime())) {
       leftovers.onSampledEnd(attempt);
     }
-  }
-
-  @Override
-  public void recordFailedElement() {
-    failures.countFailure();
   }
 
   /** Returns the sample of the attempts that this worker has run. */

@@ -102,6 +102,13 @@ final class HostedActor {
     } finally {
       turns.end();
     }
+    return conclude(values, failure);
+  }
+
+  private Results conclude(List<byte[]> values, @Nullable Failure failure) {
+    if (failure != null) {
+      BodyThreads.recordFailure(failure.toFlaw());
+    }
     return new Results(scope.worker().incarnation(), values, failure);
   }
 
@@ -111,7 +118,7 @@ final class HostedActor {
     services.useForCaller();
     try {
       Failure failure = turns.begin(task, true) && object != null ? run(call, values) : null;
-      return new Results(scope.worker().incarnation(), values, failure);
+      return conclude(values, failure);
     } finally {
       turns.end();
     }

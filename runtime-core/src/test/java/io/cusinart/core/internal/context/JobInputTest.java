@@ -11,6 +11,15 @@ final class JobInputTest {
   private final JobInput input = new JobInput("a\t#1", "partition #", 7);
 
   @Test
+  void theIdOfAJobIsNoPartOfItsNameAndOutlastsALongOne() {
+    var labelled = new JobInput(JobInput.labelOf("x".repeat(300), "0123abcd"), "input #", 0);
+
+    assertThat(JobInput.in(labelled.addTo(Map.of())).map(JobInput::jobId)).contains("0123abcd");
+    assertThat(labelled.describeJob()).matches("x+");
+    assertThat(input.jobId()).isEmpty();
+  }
+
+  @Test
   void theNameOfAJobMayContainTheSeparatorAndThePlaceholder() {
     assertThat(JobInput.in(input.addTo(Map.of())).map(each -> each.plus(2).describe()))
         .contains("partition 9 of the job [a #1]\n");

@@ -48,7 +48,7 @@ final class TaskRecorderTest {
             null,
             0,
             null);
-    recorder.recordFailure(new TaskSnapshot(id, request, getClass(), input, null), FLAW);
+    recorder.recordFailure(new TaskSnapshot(id, request, "Work", getClass(), input, null), FLAW);
     return id;
   }
 
@@ -59,8 +59,21 @@ final class TaskRecorderTest {
     assertThat(recorder.latest(100))
         .hasSize(7)
         .first()
-        .extracting(TaskSummary::task)
+        .extracting(FailedTask::task)
         .isEqualTo(new TaskId(1, 99).toString());
+  }
+
+  @Test
+  void aReaderGetsEachFailureOnceAndLearnsHowManyThereWere() {
+    IntStream.range(0, 100).forEach(n -> fail(n, 10_000));
+    FailurePage first = recorder.page(new FailurePage.Query("of an earlier process", 99, null));
+    TaskId later = fail(100, 1);
+
+    assertThat(first.last()).isEqualTo(100);
+    assertThat(first.failures()).hasSize(7);
+    assertThat(recorder.page(new FailurePage.Query(first.history(), 100, null)).failures())
+        .extracting(FailedTask::task)
+        .containsExactly(later.toString());
   }
 
   @Test

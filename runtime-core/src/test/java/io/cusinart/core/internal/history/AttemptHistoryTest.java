@@ -11,6 +11,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class AttemptHistoryTest {
+  private static final TimelinePage.Code CODE = new TimelinePage.Code(7, false);
   private static final long SECOND = 1_000_000_000;
   private static final Cursor START = new Cursor(null, 0);
 
@@ -26,7 +27,8 @@ final class AttemptHistoryTest {
             4_000,
             TimelinePage.State.COMPLETED,
             Optional.empty(),
-            new NotableInput(new TaskId(1, sequence), Optional.empty(), 3_000)));
+            new NotableInput(new TaskId(1, sequence), Optional.empty(), 3_000),
+            CODE));
   }
 
   private TimelinePage page(Cursor cursor, long nowNanos) {
@@ -43,6 +45,7 @@ final class AttemptHistoryTest {
     assertThat(history.admit(false, SECOND, 10 * SECOND - 1)).isTrue();
     assertThat(page(START, 10 * SECOND).sampled()).isTrue();
     assertThat(page(START, 14 * SECOND).sampled()).isFalse();
+    assertThat(page(START, 14 * SECOND).completeMicros()).isBetween(3_000_000L, 4_000_000L);
   }
 
   @Test
@@ -66,9 +69,11 @@ final class AttemptHistoryTest {
     TimelinePage second = page(new Cursor(first.history(), first.last()), 10_000);
 
     assertThat(first.sampled()).isFalse();
+    assertThat(first.completeMicros()).isEqualTo(Long.MAX_VALUE);
     assertThat(first.ended())
         .containsExactly(
-            new TimelinePage.Span("t-1-1", 1, 1, "Work", 9, 3, TimelinePage.State.COMPLETED, null));
+            new TimelinePage.Span(
+                "t-1-1", 1, 1, "Work", 9, 3, TimelinePage.State.COMPLETED, null, CODE));
     assertThat(second.ended())
         .extracting(TimelinePage.Span::task)
         .containsExactly("t-1-2", "t-1-3");
