@@ -40,6 +40,11 @@ final class AdminClient implements AutoCloseable {
       return nodeReplied;
     }
 
+    /** Tests if the node's service lacks the verb, as that of an earlier release may. */
+    boolean isUnknownVerb() {
+      return reason().contains("the verb must be");
+    }
+
     String reason() {
       return String.valueOf(getMessage());
     }

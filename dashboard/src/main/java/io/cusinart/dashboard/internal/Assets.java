@@ -24,6 +24,11 @@ final class Assets {
           "tables.js",
           "charts.js",
           "timeline.js",
+          "failures.js",
+          "actors.js",
+          "slow.js",
+          "panel.js",
+          "job.js",
           "task.js");
 
   private static final Map<String, String> TYPES =

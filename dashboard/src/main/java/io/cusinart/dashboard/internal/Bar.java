@@ -30,7 +30,12 @@ record Bar(
     @Nullable InputTime input) {
 
   /** The task or batch that an attempt runs; see {@link TimelinePage.Span}. */
-  record Work(String task, int attempt, int elements, String computation) {}
+  record Work(
+      String task,
+      int attempt,
+      int elements,
+      String computation,
+      TimelinePage.@Nullable Code code) {}
 
   /**
    * The attempt before another one.
@@ -63,7 +68,7 @@ record Bar(
     }
     return new Bar(
         node,
-        new Work(span.task(), span.attempt(), span.elements(), span.computation()),
+        new Work(span.task(), span.attempt(), span.elements(), span.computation(), span.code()),
         now - span.ageMicros() / 1_000,
         span.ranMicros() / 1_000.0,
         span.state().name().toLowerCase(Locale.ROOT),
@@ -87,6 +92,11 @@ record Bar(
     return (first.submitter() == task.submitter() && offset >= 0 && offset < work.elements())
         || (failure != null && failure.task().equals(task.toString()))
         || (input != null && input.task().equals(task.toString()));
+  }
+
+  /** Tests if the attempt is running, and its worker can therefore hand it out for a replay. */
+  boolean runsReplayably() {
+    return state.equals("running") && (work.code() == null || !work.code().ofActor());
   }
 
   boolean isExceptional() {

@@ -13,7 +13,26 @@ import java.util.stream.Collectors;
  * The reply to {@code /api/trace}: the timeline in Chrome's Trace Event Format. Immutable. A worker
  * is a process, and a row of attempts that do not overlap is a thread.
  */
-record ChromeTrace(List<Event> traceEvents) {
+record ChromeTrace(Coverage otherData, List<Event> traceEvents) {
+
+  /**
+   * The attempts that the file has, which viewers show as its metadata.
+   *
+   * @param incompleteWorkers those of which it may lack attempts
+   */
+  record Coverage(String description, List<String> incompleteWorkers) {
+    static Coverage of(List<String> incomplete) {
+      String whole = "The attempts of the last ten minutes. A batch of inputs is one event.";
+      return new Coverage(
+          incomplete.isEmpty()
+              ? whole
+              : whole
+                  + " This is a sample: it lacks attempts of "
+                  + String.join(", ", incomplete)
+                  + ".",
+          incomplete);
+    }
+  }
 
   /**
    * One event, with the names that the format prescribes.
@@ -33,16 +52,17 @@ record ChromeTrace(List<Event> traceEvents) {
       Map<String, Object> args) {}
 
   /** Converts the attempts. Workers are numbered in the order of their names. */
-  static ChromeTrace of(List<Bar> bars) {
+  static ChromeTrace of(List<Bar> bars, List<String> incompleteWorkers) {
     Map<String, List<Bar>> byNode = bars.stream().collect(Collectors.groupingBy(Bar::node));
     var events = new ArrayList<Event>();
     int pid = 0;
     for (String node : byNode.keySet().stream().sorted(ClusterState.BY_NAME).toList()) {
       pid++;
-      events.add(new Event("M", "process_name", "__metadata", pid, 0, 0, 0, Map.of("name", node)));
+      String name = incompleteWorkers.contains(node) ? node + " (a sample of its attempts)" : node;
+      events.add(new Event("M", "process_name", "__metadata", pid, 0, 0, 0, Map.of("name", name)));
       events.addAll(eventsOf(byNode.getOrDefault(node, List.of()), pid));
     }
-    return new ChromeTrace(List.copyOf(events));
+    return new ChromeTrace(Coverage.of(incompleteWorkers), List.copyOf(events));
   }
 
   /** Viewers nest or drop events that overlap on a thread, so each takes the first free row. */

@@ -2,6 +2,9 @@ package io.cusinart.dashboard.internal;
 
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Stages;
+import io.cusinart.core.internal.debug.FailedTask;
+import io.cusinart.core.internal.debug.FailurePage;
+import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.internal.history.TimelineCommand;
 import io.cusinart.core.internal.history.TimelinePage;
 import io.cusinart.core.operator.OperatorReply;
@@ -55,6 +58,7 @@ final class ClusterPoller implements AutoCloseable {
   private @Nullable ScheduledFuture<?> ticks;
   private long requested;
   private long round;
+  private CompletableFuture<?> firstReplies = CompletableFuture.completedFuture(true);
 
   ClusterPoller(
       AdminClient admin, ClusterState state, TaskLookup lookup, Supplier<List<String>> seeds) {
@@ -70,8 +74,19 @@ final class ClusterPoller implements AutoCloseable {
     requested = state.now();
     if (ticks == null && !timer.isShutdown()) {
       round = 0;
+      services.askAllForJobs();
+      firstReplies = CompletableFuture.runAsync(this::refresh, Thread::startVirtualThread);
       ticks = timer.scheduleWithFixedDelay(this::tick, 0, 1, TimeUnit.SECONDS);
     }
+  }
+
+  /** Waits until the nodes have been asked once since the polling has started. */
+  void awaitFirstReplies() {
+    CompletableFuture<?> replies;
+    synchronized (this) {
+      replies = firstReplies;
+    }
+    Stages.join(replies);
   }
 
   private synchronized void tick() {
@@ -82,7 +97,7 @@ final class ClusterPoller implements AutoCloseable {
     }
     boolean withServices = round++ % SERVICE_INTERVAL_SECONDS == 0;
     state.takeSample();
-    pollTimelines();
+    pollWorkers();
     launch("status", () -> pollStatus(withServices));
   }
 
@@ -102,12 +117,12 @@ final class ClusterPoller implements AutoCloseable {
     }
   }
 
-  /** Asks for the workers, and then for their timelines. Waits a few seconds for each at most. */
-  void refreshTimelines() {
+  /** Asks for the workers, and then for their attempts. Waits a few seconds for each at most. */
+  void refresh() {
     launch("status", () -> pollStatus(false));
     awaitQueries(Stream.of("status"));
-    pollTimelines();
-    awaitQueries(state.workers().stream().map(ClusterPoller::keyOfTimeline));
+    pollWorkers();
+    awaitQueries(inFlight.keySet().stream());
   }
 
   private void awaitQueries(Stream<String> keys) {
@@ -121,12 +136,11 @@ final class ClusterPoller implements AutoCloseable {
                 .completeOnTimeout(false, REFRESH_TIMEOUT_SECONDS, TimeUnit.SECONDS));
   }
 
-  private static String keyOfTimeline(NodeRow worker) {
-    return "timeline of " + worker.name();
-  }
-
-  private void pollTimelines() {
-    state.workers().forEach(each -> launch(keyOfTimeline(each), () -> pollTimeline(each)));
+  private void pollWorkers() {
+    for (NodeRow worker : state.workers()) {
+      launch("timeline of " + worker.name(), () -> pollTimeline(worker));
+      launch("failures of " + worker.name(), () -> pollFailures(worker));
+    }
   }
 
   private void pollStatus(boolean withServices) {
@@ -140,7 +154,7 @@ final class ClusterPoller implements AutoCloseable {
         continue;
       }
       if (first) {
-        pollTimelines();
+        pollWorkers();
       }
       launch("events", () -> pollEvents(address));
       launch("jobs", () -> services.pollJobs(address));
@@ -209,6 +223,32 @@ final class ClusterPoller implements AutoCloseable {
             .filter(each -> each.attempt() > 1)
             .map(TimelinePage.Span::task);
     state.timelineReceived(worker.name(), page, time, lookup.reportsOf(repeated));
+  }
+
+  private void pollFailures(NodeRow worker) {
+    try {
+      readFailures(worker.name(), worker.address(), state.failures());
+    } catch (QueryException failed) {
+      state.failures().queryFailed(worker.name(), failed);
+    }
+  }
+
+  private void readFailures(String worker, String address, FailureLog log) throws QueryException {
+    try {
+      FailurePage.Query query = log.nextQuery(worker);
+      log.pageReceived(
+          worker,
+          admin.query(
+              address, ReplayCommands.SERVICE, ReplayCommands.PAGE, query, FailurePage.class));
+    } catch (QueryException refused) {
+      if (!refused.isUnknownVerb()) {
+        throw refused;
+      }
+      FailedTask[] latest =
+          admin.query(
+              address, ReplayCommands.SERVICE, ReplayCommands.LIST, Map.of(), FailedTask[].class);
+      log.listReceived(worker, List.of(latest));
+    }
   }
 
   @Override

@@ -8,10 +8,12 @@ import io.cusinart.core.internal.history.TimelineCommand;
 import io.cusinart.core.internal.history.TimelinePage;
 import io.cusinart.core.internal.history.TraceReport;
 import io.cusinart.core.operator.OperatorReply;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -41,6 +43,8 @@ final class ClusterState {
   private final History<Bar> exceptional = new History<>(MAX_EXCEPTIONAL_BARS);
   private final History<Overview.Sample> samples = new History<>(MAX_SAMPLES);
   private final Map<String, Overview.Topic> topics = new HashMap<>();
+  private final JobTable jobs = new JobTable();
+  private final FailureLog failures;
   private ShownEvents events = new ShownEvents();
   private String eventLog = "";
   private long eventsVersion;
@@ -51,6 +55,7 @@ final class ClusterState {
   ClusterState(LongSupplier clock) {
     this.clock = clock;
     this.started = clock.getAsLong();
+    this.failures = new FailureLog(started);
   }
 
   /** Returns a clock that starts at the time of day, in milliseconds, and never jumps. */
@@ -62,6 +67,14 @@ final class ClusterState {
 
   long now() {
     return clock.getAsLong();
+  }
+
+  JobTable jobs() {
+    return jobs;
+  }
+
+  FailureLog failures() {
+    return failures;
   }
 
   /** Replaces the members. Workers that have departed stay listed as long as their history. */
@@ -81,6 +94,7 @@ final class ClusterState {
           (old, _) -> row.state().equals("down") && !old.hasDeparted() ? old : row);
     }
     lanes.keySet().removeIf(name -> !nodes.containsKey(name) || !nodes.get(name).worker());
+    failures.retainWorkers(List.copyOf(lanes.keySet()));
     for (NodeRow each : nodes.values()) {
       if (each.worker()) {
         Lane lane = lanes.computeIfAbsent(each.name(), Lane::new);
@@ -114,6 +128,23 @@ final class ClusterState {
     return members().stream().filter(NodeRow::worker).toList();
   }
 
+  /** Returns the members that are likely to answer a query. */
+  List<NodeRow> responsiveMembers() {
+    return members().stream()
+        .filter(each -> !each.state().equals("suspected") && !each.state().equals("down"))
+        .toList();
+  }
+
+  List<NodeRow> responsiveWorkers() {
+    return responsiveMembers().stream().filter(NodeRow::worker).toList();
+  }
+
+  /** Returns the names of the workers, without those that have answered a query. */
+  List<String> workersExcept(Collection<NodeRow> answered) {
+    List<String> names = answered.stream().map(NodeRow::name).toList();
+    return workers().stream().map(NodeRow::name).filter(each -> !names.contains(each)).toList();
+  }
+
   synchronized TimelineCommand.Cursor cursorOf(String worker) {
     return lanes.getOrDefault(worker, new Lane(worker)).cursor();
   }
@@ -133,8 +164,16 @@ final class ClusterState {
                   .withInput(page.inputs().get(span.key()));
       List<Bar> running = page.running().stream().map(toBar).toList();
       Stream.concat(lane.replied(page, running, time).stream(), page.ended().stream().map(toBar))
-          .forEach(each -> (each.isExceptional() ? exceptional : ordinary).add(each));
+          .forEach(this::keep);
     }
+  }
+
+  private void keep(Bar bar) {
+    (bar.isExceptional() ? exceptional : ordinary)
+        .add(bar)
+        .ifPresent(dropped ->
+            Optional.ofNullable(lanes.get(dropped.node()))
+                .ifPresent(it -> it.leftOut(dropped.end())));
   }
 
   synchronized void timelineFailed(String worker, AdminClient.QueryException failure) {
@@ -169,7 +208,7 @@ final class ClusterState {
         }
       }
     });
-    samples.add(new Overview.Sample(now, rates, cpu));
+    var _ = samples.add(new Overview.Sample(now, rates, cpu));
   }
 
   /** Returns the number of the latest event, or 0. */
@@ -215,6 +254,16 @@ final class ClusterState {
   synchronized List<Bar> timeline() {
     long now = now();
     return allBars(now).filter(each -> now - each.end() <= RETENTION_MILLIS).toList();
+  }
+
+  /** Returns the workers of which the timeline may lack attempts. */
+  synchronized List<String> incompleteWorkers() {
+    long now = now();
+    return lanes.values().stream()
+        .map(each -> each.view(now))
+        .filter(each -> each.isIncompleteSince(now - RETENTION_MILLIS))
+        .map(Lane.View::node)
+        .toList();
   }
 
   private Stream<Bar> allBars(long now) {

@@ -112,7 +112,7 @@ public final class Dashboard implements AutoCloseable {
                   settings.host(),
                   settings.port(),
                   HttpEndpoint.Clients.CERTIFICATE),
-              _ -> new DashboardRoutes(hosts, state, lookup, poller));
+              _ -> new DashboardRoutes(hosts, state, lookup, new JobLookup(admin, state), poller));
     } catch (RuntimeException failed) {
       admin.close();
       throw failed;

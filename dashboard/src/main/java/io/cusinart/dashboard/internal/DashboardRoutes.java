@@ -1,5 +1,6 @@
 package io.cusinart.dashboard.internal;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.debug.CommandJson;
@@ -13,10 +14,12 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,17 +34,29 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
       "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
           + " require-trusted-types-for 'script'";
 
+  private static final Pattern JOB_ID = Pattern.compile("[0-9a-f]{8}");
+
+  /** The reply to {@code /api/overview}. */
+  record Update(@JsonUnwrapped Overview overview, FailureLog.View failures) {}
+
   private final Assets assets = new Assets();
   private final Semaphore replies = new Semaphore(MAX_CONCURRENT_REPLIES);
   private final AllowedHosts hosts;
   private final ClusterState state;
   private final TaskLookup lookup;
+  private final JobLookup jobs;
   private final ClusterPoller poller;
 
-  DashboardRoutes(AllowedHosts hosts, ClusterState state, TaskLookup lookup, ClusterPoller poller) {
+  DashboardRoutes(
+      AllowedHosts hosts,
+      ClusterState state,
+      TaskLookup lookup,
+      JobLookup jobs,
+      ClusterPoller poller) {
     this.hosts = hosts;
     this.state = state;
     this.lookup = lookup;
+    this.jobs = jobs;
     this.poller = poller;
   }
 
@@ -92,15 +107,20 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
   private void route(ClientExchange exchange) {
     HttpServerRequest request = exchange.request();
     String path = Objects.requireNonNullElse(request.path(), "");
+    boolean mayDebug = findMissingRole(request, Role.DEBUG).isEmpty();
     switch (path) {
       case "/api/overview" -> {
         String cursor = request.getParam("cursor", "");
-        replyWithJson(exchange, () -> state.overview(cursor));
+        String seen = request.getParam("failures", "");
+        replyWithJson(exchange, () -> new Update(state.overview(cursor), failures(seen, mayDebug)));
       }
       case "/api/task" -> {
         TaskId task = TaskId.parse(request.getParam("id", "").strip());
-        boolean mayDebug = findMissingRole(request, Role.DEBUG).isEmpty();
-        replyWithJson(exchange, () -> lookup.describe(task, mayDebug));
+        replyWhenPolled(exchange, () -> lookup.describe(task, mayDebug));
+      }
+      case "/api/job" -> {
+        String job = parseJobId(request.getParam("id", ""));
+        replyWhenPolled(exchange, () -> jobs.describe(job, mayDebug));
       }
       case "/api/trace" -> replyWithJson(exchange, this::trace);
       default ->
@@ -112,10 +132,31 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
     }
   }
 
+  private static String parseJobId(String text) {
+    if (!JOB_ID.matcher(text).matches()) {
+      throw new IllegalArgumentException("a job id looks like 1f2e3d4c but is [" + text + "]");
+    }
+    return text;
+  }
+
+  private FailureLog.View failures(String seen, boolean mayDebug) {
+    return state.failures().view(seen, state.workersExcept(List.of()), mayDebug);
+  }
+
   /** Blocks, because nothing has been polled unless a page is open. */
   private ChromeTrace trace() {
-    poller.refreshTimelines();
-    return ChromeTrace.of(state.timeline());
+    poller.refresh();
+    return ChromeTrace.of(state.timeline(), state.incompleteWorkers());
+  }
+
+  /** Replies when the workers are known, which they are not at the first request of a page. */
+  private void replyWhenPolled(ClientExchange exchange, Supplier<Object> reply) {
+    replyWithJson(
+        exchange,
+        () -> {
+          poller.awaitFirstReplies();
+          return reply.get();
+        });
   }
 
   /** Computes a reply on a virtual thread. */

@@ -3,6 +3,7 @@ package io.cusinart.dashboard.internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The latest entries of a sequence, which readers follow by their numbers. Not thread-safe. */
@@ -15,12 +16,11 @@ final class History<T> {
     this.capacity = capacity;
   }
 
-  void add(T entry) {
-    if (entries.size() == capacity) {
-      entries.removeFirst();
-    }
+  /** Adds an entry, and returns the one that it has displaced. */
+  Optional<T> add(T entry) {
     entries.addLast(entry);
     last++;
+    return entries.size() > capacity ? Optional.of(entries.removeFirst()) : Optional.empty();
   }
 
   /** Returns the number of the latest entry; the first one has the number 1. */

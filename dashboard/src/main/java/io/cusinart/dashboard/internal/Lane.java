@@ -30,6 +30,7 @@ final class Lane {
    *
    * @param perSecond tasks per second between the last two replies; null if that is unknown
    * @param note the reason why a running worker provides no timeline, or empty
+   * @param incompleteUntil the latest time at which an attempt may have been left out, or 0
    */
   record View(
       String node,
@@ -37,7 +38,16 @@ final class Lane {
       List<Outage> outages,
       @Nullable Double perSecond,
       boolean sampled,
-      String note) {}
+      String note,
+      long incompleteUntil) {
+
+    /** Tests if attempts since this time may be missing. */
+    boolean isIncompleteSince(long time) {
+      return incompleteUntil >= time
+          || !note.isEmpty()
+          || outages.stream().anyMatch(each -> each.end() == null || each.end() >= time);
+    }
+  }
 
   private final String node;
   private final Deque<Outage> outages = new ArrayDeque<>();
@@ -48,6 +58,7 @@ final class Lane {
   private @Nullable Double perSecond;
   private boolean sampled;
   private String note = "";
+  private long incompleteUntil;
 
   Lane(String node) {
     this.node = node;
@@ -69,12 +80,29 @@ final class Lane {
     boolean comparable = recent && !restarted && now > repliedAt && page.completed() >= completed;
     perSecond = comparable ? (page.completed() - completed) * 1_000.0 / (now - repliedAt) : null;
     completed = page.completed();
+    findGaps(page, restarted ? 0 : cursor.after(), now);
     cursor = new TimelineCommand.Cursor(page.history(), page.last());
     running = nowRunning;
     sampled = page.sampled();
     note = "";
     repliedAt = now;
     return lost;
+  }
+
+  private void findGaps(TimelinePage page, long seen, long now) {
+    leftOut(now - page.completeMicros() / 1_000);
+    if (page.running().size() >= TimelineCommand.MAX_RUNNING) {
+      leftOut(now);
+    }
+    if (!page.ended().isEmpty() && page.ended().size() < page.last() - seen) {
+      TimelinePage.Span oldest = page.ended().getFirst();
+      leftOut(now - (oldest.ageMicros() - oldest.ranMicros()) / 1_000);
+    }
+  }
+
+  /** Records that an attempt which has ended at this time is missing. */
+  void leftOut(long time) {
+    incompleteUntil = Math.max(incompleteUntil, time);
   }
 
   /** Records that the worker is running but has refused the query. */
@@ -131,6 +159,7 @@ final class Lane {
         List.copyOf(outages),
         current ? perSecond : null,
         current && sampled,
-        note);
+        note,
+        incompleteUntil);
   }
 }

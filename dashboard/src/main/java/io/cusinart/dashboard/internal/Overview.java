@@ -6,10 +6,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reply to {@code /api/overview}. Immutable. All times except those of events are milliseconds
- * on the dashboard's clock.
+ * The reply to {@code /api/overview}, apart from the failures. Immutable. All times except those of
+ * events are milliseconds on the dashboard's clock.
  *
- * @param topics the latest reply for jobs, programs, healing, state, shards, logs and files
+ * @param topics the latest reply for each part of the page, such as jobs, actors or shards
  */
 record Overview(
     long now, Cluster cluster, List<Lane.View> lanes, Changes changes, Map<String, Topic> topics) {

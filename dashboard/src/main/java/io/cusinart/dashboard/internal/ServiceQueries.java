@@ -4,13 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.cusinart.core.internal.blocks.BlockUsage;
 import io.cusinart.core.internal.faults.WorkerFailures;
 import io.cusinart.core.internal.memory.MemoryReport;
+import io.cusinart.core.internal.spawned.UnansweredCalls;
 import io.cusinart.core.jobs.JobReporter;
+import io.cusinart.core.jobs.JobStatus;
 import io.cusinart.dashboard.internal.AdminClient.QueryException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Sends the queries of {@code cusinart jobs}, {@code status}, {@code heal}, {@code shards}, {@code
@@ -28,6 +34,7 @@ final class ServiceQueries {
           new Source("programs", "drivers", "list", Map.of()),
           new Source("sharedResults", BlockUsage.SERVICE, "list", Map.of()),
           new Source("failures", WorkerFailures.SERVICE, "list", Map.of()),
+          new Source("children", "cusinart-children", "list", Map.of()),
           new Source("healing", "healing", "status", Map.of()),
           new Source("logs", "log", "get", Map.of("path", List.of("logs"))),
           new Source("files", "files", "status", Map.of()));
@@ -37,14 +44,42 @@ final class ServiceQueries {
 
   private final AdminClient admin;
   private final ClusterState state;
+  private final AtomicBoolean asksAllForJobs = new AtomicBoolean();
 
   ServiceQueries(AdminClient admin, ClusterState state) {
     this.admin = admin;
     this.state = state;
   }
 
+  /** Lets the next query for jobs go to all workers, since each may have missed some. */
+  void askAllForJobs() {
+    asksAllForJobs.set(true);
+  }
+
   void pollJobs(String address) {
-    poll(new Source("jobs", JobReporter.SERVICE, "list", Map.of()), address);
+    if (asksAllForJobs.getAndSet(false)) {
+      // The longest list comes first, because it has the oldest jobs.
+      ParallelQueries.askAll(state.responsiveWorkers(), each -> jobsAt(each.address()))
+          .values()
+          .stream()
+          .sorted(Comparator.comparingInt(each -> -each.size()))
+          .forEach(each -> state.jobs().listReceived(each, state.now()));
+    }
+    String problem = "";
+    try {
+      state.jobs().listReceived(jobsAt(address), state.now());
+    } catch (QueryException failed) {
+      problem = failed.reason();
+    }
+    state.topicReceived("jobs", state.jobs().list(state.now()), problem);
+  }
+
+  private List<JobStatus> jobsAt(String address) throws QueryException {
+    return list(address, JobReporter.SERVICE, JobStatus[].class);
+  }
+
+  private <R> List<R> list(String address, String service, Class<R[]> type) throws QueryException {
+    return List.of(admin.query(address, service, "list", Map.of(), type));
   }
 
   void pollServices() {
@@ -56,14 +91,13 @@ final class ServiceQueries {
     var shards = new ShardReports();
     inventories.forEach(
         (node, each) -> each.shards().forEach(shard -> shards.add(node.name(), shard)));
-    String silent =
-        workers.stream()
-            .filter(each -> !inventories.containsKey(each))
-            .map(NodeRow::name)
-            .collect(Collectors.joining(", "));
-    state.topicReceived("shards", shards.rows(), silent.isEmpty() ? "" : "no reply from " + silent);
+    state.topicReceived(
+        "shards",
+        shards.rows(),
+        missing("no reply from %s", workers, inventories.keySet().stream().map(NodeRow::name)));
 
-    providerOf(MemoryReport.SERVICE, inventories).ifPresent(this::pollReplicatedState);
+    providerOf(MemoryReport.SERVICE, inventories)
+        .ifPresent(worker -> pollMemory(worker, providerOf(UnansweredCalls.SERVICE, inventories)));
     for (Source source : SOURCES) {
       providerOf(source.service(), inventories)
           .ifPresentOrElse(
@@ -79,21 +113,53 @@ final class ServiceQueries {
         .findFirst();
   }
 
-  /** Asks for the memory budget, because a command of the service would start the service. */
-  private void pollReplicatedState(NodeRow worker) {
+  /**
+   * Asks for the memory budgets, which list the actors. They also stand for replicated state,
+   * because a command of that service would start it.
+   */
+  private void pollMemory(NodeRow worker, Optional<NodeRow> counter) {
     try {
-      MemoryReport[] reports =
-          admin.query(
-              worker.address(), MemoryReport.SERVICE, "list", Map.of(), MemoryReport[].class);
-      state.topicReceived("state", StateUsage.of(List.of(reports)), "");
+      List<MemoryReport> reports =
+          list(worker.address(), MemoryReport.SERVICE, MemoryReport[].class);
+      state.topicReceived("state", StateUsage.of(reports), "");
+      pollActors(reports, counter);
     } catch (QueryException failed) {
       state.topicReceived("state", null, failed.reason());
+      state.topicReceived("actors", null, failed.reason());
     }
   }
 
+  private void pollActors(List<MemoryReport> workers, Optional<NodeRow> counter) {
+    var gaps = new ArrayList<String>();
+    gaps.add(
+        missing(
+            "The actors on %s are unknown.",
+            state.workers(), workers.stream().map(MemoryReport::node)));
+    var callers = new ArrayList<UnansweredCalls>();
+    if (workers.stream().anyMatch(each -> !each.actors().isEmpty())) {
+      ParallelQueries.askAll(
+              counter.stream().toList(),
+              node -> list(node.address(), UnansweredCalls.SERVICE, UnansweredCalls[].class))
+          .values()
+          .forEach(callers::addAll);
+      gaps.add(
+          missing(
+              "The calls from %s are not counted.",
+              state.members(), callers.stream().map(UnansweredCalls::node)));
+    }
+    state.topicReceived("actors", ActorRow.of(workers, callers), String.join(" ", gaps).strip());
+  }
+
+  /** Returns a sentence about the nodes that have not replied; empty if all have. */
+  private static String missing(String format, List<NodeRow> expected, Stream<String> replied) {
+    Set<String> known = replied.collect(Collectors.toSet());
+    List<String> names =
+        expected.stream().map(NodeRow::name).filter(it -> !known.contains(it)).toList();
+    return names.isEmpty() ? "" : format.replace("%s", String.join(", ", names));
+  }
+
   private Inventory inventoryOf(NodeRow worker) throws QueryException {
-    List<String> services =
-        List.of(admin.query(worker.address(), "services", "list", Map.of(), String[].class));
+    List<String> services = list(worker.address(), "services", String[].class);
     var shards = new ArrayList<JsonNode>();
     for (String each : services) {
       if (each.equals("shards") || each.startsWith("shards-")) {

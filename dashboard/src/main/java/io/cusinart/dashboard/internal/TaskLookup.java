@@ -1,8 +1,8 @@
 package io.cusinart.dashboard.internal;
 
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.debug.FailedTask;
 import io.cusinart.core.internal.debug.ReplayCommands;
-import io.cusinart.core.internal.debug.TaskSummary;
 import io.cusinart.core.internal.history.InputTime;
 import io.cusinart.core.internal.history.TraceReport;
 import io.cusinart.core.internal.history.TraceService;
@@ -23,19 +23,21 @@ final class TaskLookup {
    *
    * @param bars the attempts that are on the timeline
    * @param report the submitter's record; null if no node has it
-   * @param failure the exception, without its message and stack trace unless the caller may see
-   *     them; null if no worker has kept one
+   * @param failure the latest one, without users' data unless the caller may see it; null if
+   *     neither a worker nor the dashboard has kept one
    * @param replay the command that runs the task again; empty if no worker is known to have it
    * @param input the task's own input, whose duration is 0 unless a bar has it; null if unknown
+   * @param answered the workers that have answered
    */
   record Details(
       String task,
       List<Bar> bars,
       @Nullable TraceReport report,
-      @Nullable TaskSummary failure,
+      @Nullable FailedTask failure,
       boolean mayDebug,
       String replay,
-      @Nullable InputTime input) {}
+      @Nullable InputTime input,
+      List<String> answered) {}
 
   private final AdminClient admin;
   private final ClusterState state;
@@ -53,7 +55,7 @@ final class TaskLookup {
     var reports = new HashMap<String, TraceReport>();
     if (!ids.isEmpty()) {
       ParallelQueries.askAll(
-              responsiveMembers(),
+              state.responsiveMembers(),
               node ->
                   admin.query(
                       node.address(),
@@ -67,38 +69,35 @@ final class TaskLookup {
     return reports;
   }
 
-  private List<NodeRow> responsiveMembers() {
-    return state.members().stream()
-        .filter(each -> !each.state().equals("suspected") && !each.state().equals("down"))
-        .toList();
-  }
-
   /**
    * Describes one task.
    *
-   * @param mayDebug whether the caller may see exception messages, which can contain users' data
+   * @param mayDebug whether the caller may see exception messages and inputs, which are users' data
    */
   Details describe(TaskId task, boolean mayDebug) {
     String id = task.toString();
     List<Bar> bars = state.barsOf(task);
-    Optional<TaskSummary> failure = findFailure(id);
+    Map<NodeRow, FailedTask[]> answers = askForFailure(id);
+    Optional<FailedTask> held =
+        answers.values().stream()
+            .flatMap(Stream::of)
+            .max(Comparator.comparingInt(FailedTask::attempt));
     Optional<String> holder =
-        failure
-            .map(TaskSummary::node)
-            .or(() ->
-                bars.stream()
-                    .filter(each -> each.state().equals("running"))
-                    .map(Bar::node)
-                    .findFirst());
+        held.filter(each -> !each.unreplayable())
+            .map(FailedTask::node)
+            .or(() -> bars.stream().filter(Bar::runsReplayably).map(Bar::node).findFirst());
     TraceReport report = reportsOf(Stream.of(id)).get(id);
     return new Details(
         id,
         bars,
         report,
-        failure.map(each -> mayDebug ? each : withoutMessage(each)).orElse(null),
+        held.or(() -> state.failures().find(id))
+            .map(each -> mayDebug ? each : each.withoutUserData())
+            .orElse(null),
         mayDebug,
         holder.flatMap(name -> replayCommand(id, name)).orElse(""),
-        inputOf(id, bars, report).orElse(null));
+        inputOf(id, bars, report).orElse(null),
+        answers.keySet().stream().map(NodeRow::name).toList());
   }
 
   private static Optional<InputTime> inputOf(
@@ -110,29 +109,21 @@ final class TaskLookup {
         .or(() ->
             Optional.ofNullable(report)
                 .map(TraceReport::input)
-                .map(each -> new InputTime(task, each.describeJob(), each.describeInput(), 0)));
+                .map(each ->
+                    new InputTime(
+                        task, each.describeJob(), each.describeInput(), 0, each.jobId())));
   }
 
-  private static TaskSummary withoutMessage(TaskSummary full) {
-    String type = full.failure().split(":", 2)[0];
-    return new TaskSummary(
-        full.task(), full.node(), full.attempt(), full.epochMillis(), full.computation(), type, "");
-  }
-
-  private Optional<TaskSummary> findFailure(String task) {
+  private Map<NodeRow, FailedTask[]> askForFailure(String task) {
     return ParallelQueries.askAll(
-            responsiveMembers().stream().filter(NodeRow::worker).toList(),
-            node ->
-                admin.query(
-                    node.address(),
-                    ReplayCommands.SERVICE,
-                    ReplayCommands.DESCRIBE,
-                    Map.of("task", task),
-                    TaskSummary[].class))
-        .values()
-        .stream()
-        .flatMap(Stream::of)
-        .findFirst();
+        state.responsiveWorkers(),
+        node ->
+            admin.query(
+                node.address(),
+                ReplayCommands.SERVICE,
+                ReplayCommands.DESCRIBE,
+                Map.of("task", task),
+                FailedTask[].class));
   }
 
   private Optional<String> replayCommand(String task, String worker) {

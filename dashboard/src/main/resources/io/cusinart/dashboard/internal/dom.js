@@ -12,17 +12,27 @@ export function element(tag, attributes, ...children) {
 }
 
 export const note = (text) => element("p", { class: "note" }, text);
+export const warning = (text) => element("p", { class: "note warning" }, text);
+export const heading = (text) => element("h3", {}, text);
 export const badge = (text, level) => element("span", { class: `badge ${level}` }, text);
 export const taskLink = (id) => element("a", { class: "id", href: `#${encodeURIComponent(id)}` }, id);
+export const jobLink = (id, ...content) => element("a", { href: `#job-${encodeURIComponent(id)}` }, ...content);
 
 export const progress = (value, max) =>
   element("progress", { value: max > 0 ? (value / max).toFixed(3) : 0 });
+
+/** Keeps short names such as node-1 in one line, which a browser would break at their hyphens. */
+export function keepNames(content) {
+  const split = (text) => text.split(/(?<=^|\s)(?=\S{3,24}(?:\s|$))(\S+-\S+)/)
+    .map((part, index) => (index % 2 === 1 ? element("span", { class: "name" }, part) : part));
+  return [content].flat().flatMap((each) => (typeof each === "string" ? split(each) : each));
+}
 
 /** Creates a table. A column has a title, a function from a row to its cell, and a class. */
 export function table(columns, rows) {
   const head = columns.map(([title, , type = ""]) => element("th", { class: type }, title));
   const body = rows.map((row) =>
-    element("tr", {}, columns.map(([, cell, type = ""]) => element("td", { class: type }, cell(row)))));
+    element("tr", {}, columns.map(([, cell, type = ""]) => element("td", { class: type }, keepNames(cell(row))))));
   return element("table", {}, element("thead", {}, element("tr", {}, head)), element("tbody", {}, body));
 }
 

@@ -1,10 +1,12 @@
 // Polls the dashboard's server once a second, keeps the history, and renders the page.
 
+import { actors, children } from "./actors.js";
 import { cpuChart, rateChart } from "./charts.js";
-import { byId, fetchJson, update } from "./dom.js";
+import { byId, element, fetchJson, keepNames, update } from "./dom.js";
+import { failures, redispatches } from "./failures.js";
 import { clock, duration, rate } from "./format.js";
+import { startPanel } from "./panel.js";
 import * as tables from "./tables.js";
-import { startTaskPanel } from "./task.js";
 import { Timeline } from "./timeline.js";
 
 const INTERVAL_MILLIS = 1_000;
@@ -14,7 +16,7 @@ const RETENTION_MILLIS = 600_000;
 const MIN_WINDOW_MILLIS = 30_000;
 const MAX_BARS = 20_000;
 
-const kept = { bars: [], samples: [], events: [] };
+const kept = { bars: [], samples: [], events: [], failures: [] };
 let latest = null;
 
 /** The lanes and the time range while the timeline is paused. */
@@ -45,6 +47,7 @@ function remember(overview) {
   kept.bars = bars.filter((bar, index) => index >= excess || bar.repeats || bar.state !== "completed").slice(-2 * MAX_BARS);
   kept.samples = [...(changes.reset ? [] : kept.samples), ...changes.samples].filter((each) => each.time >= oldest);
   kept.events = changes.events ?? kept.events;
+  kept.failures = overview.failures.rows ?? kept.failures;
   latest = overview;
 }
 
@@ -56,6 +59,9 @@ function summary({ cluster, lanes }) {
     Math.max(workers.length, cluster.expectedWorkers)}. Tasks: ${rate(perSecond)}.`;
 }
 
+/** Returns the workers of which attempts since this time may be missing. */
+const incompleteLanes = (lanes, since) => lanes.filter((lane) => lane.incompleteUntil >= since).map((lane) => lane.node);
+
 function render() {
   if (!latest || document.hidden) {
     return;
@@ -65,13 +71,19 @@ function render() {
   timeline.draw(view.lanes, view.bars, view.from, view.to, view.now);
   charts.forEach((chart) => chart.draw(view.lanes.map((lane) => lane.node), view.samples, view.from, view.to));
   update(byId("pause"), paused ? "Resume" : "Pause");
+  const sampled = incompleteLanes(view.lanes, view.from).join(", ");
   update(byId("timeline-note"),
     paused ? "The timeline and the charts are paused. " : "",
-    "Click a task for its details, or drag to zoom. Beyond 50 tasks per second, a worker reports only a sample.");
+    "Click a task for its details, or drag to zoom. ",
+    sampled ? element("span", { class: "warning" }, keepNames(`This is a sample, which may lack attempts of ${sampled}.`)) : null);
 
-  update(byId("summary"), cluster.updated > 0 ? summary(latest) : "");
+  update(byId("summary"), keepNames(cluster.updated > 0 ? summary(latest) : ""));
   update(byId("nodes"), tables.nodes(cluster, lanes, topics.failures?.data ?? []));
-  update(byId("exceptional"), tables.exceptionalTasks([...kept.bars, ...lanes.flatMap((lane) => lane.running)]));
+  update(byId("failures"), failures({ ...latest.failures, rows: kept.failures }, lanes.length > 0));
+  update(byId("redispatches"),
+    redispatches([...kept.bars, ...lanes.flatMap((lane) => lane.running)], incompleteLanes(lanes, now - RETENTION_MILLIS)));
+  update(byId("actors"), tables.topic(topics.actors, now, actors));
+  update(byId("children"), tables.topic(topics.children, now, children));
   update(byId("events"), tables.events(kept.events));
   for (const name of ["jobs", "programs", "sharedResults", "healing", "shards", "logs", "files"]) {
     update(byId(name), tables.topic(topics[name], now, tables[name]));
@@ -93,8 +105,10 @@ function revealServices(topics) {
 function showConnection(state, problem) {
   const since = latest?.cluster.updated ? ` The values below are from ${clock(latest.cluster.updated)}.` : "";
   document.body.classList.toggle("stale", state !== "live");
-  byId("banner").hidden = !problem;
-  update(byId("banner"), problem ? `${problem}.${since}` : "");
+  for (const banner of [byId("banner"), byId("panel-banner")]) {
+    banner.hidden = !problem;
+    update(banner, problem ? `${problem}.${since}` : "");
+  }
   byId("connection").className = `badge ${state === "live" ? "good" : problem ? "bad" : ""}`;
   update(byId("connection"), state);
 }
@@ -112,7 +126,8 @@ function showFreshness({ now, cluster }) {
 
 async function poll() {
   try {
-    remember(await fetchJson(`api/overview?cursor=${latest?.changes.cursor ?? ""}`, TIMEOUT_MILLIS));
+    const seen = new URLSearchParams({ cursor: latest?.changes.cursor ?? "", failures: latest?.failures.version ?? "" });
+    remember(await fetchJson(`api/overview?${seen}`, TIMEOUT_MILLIS));
     showFreshness(latest);
   } catch (error) {
     showConnection("disconnected", `The connection is lost, and the page keeps trying: ${error.message}`);
@@ -132,5 +147,5 @@ byId("window").addEventListener("change", () => {
 addEventListener("resize", render);
 document.addEventListener("visibilitychange", render);
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", render);
-startTaskPanel();
+startPanel();
 poll();

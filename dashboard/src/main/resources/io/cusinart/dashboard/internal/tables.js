@@ -1,14 +1,14 @@
 // The tables. Each function returns the content of one part of the page.
 
-import { badge, element, note, progress, table, taskLink } from "./dom.js";
-import { bytes, clock, count, duration, outcome, percent, rate } from "./format.js";
+import { badge, element, jobLink, note, progress, table, warning } from "./dom.js";
+import { bytes, clock, count, duration, percent, rate } from "./format.js";
 
-const MAX_ROWS = 300;
-const MAX_TASK_ROWS = 50;
+export const MAX_ROWS = 300;
+const JOBS_OF_A_WORKER = 200;
 const MAX_TOPIC_AGE_MILLIS = 8_000;
 const GOOD = ["up", "finished", "completed"];
 const BAD = ["suspected", "down", "removed", "failed", "lost", "full", "no reply"];
-const NEUTRAL = ["running", "left", "cancelled"];
+const NEUTRAL = ["running", "not ended", "left", "cancelled"];
 
 export function stateBadge(state) {
   if (NEUTRAL.includes(state)) {
@@ -17,12 +17,12 @@ export function stateBadge(state) {
   return badge(state, GOOD.includes(state) ? "good" : BAD.includes(state) ? "bad" : "warning");
 }
 
-function limitedTable(columns, rows, whenEmpty) {
+export function limitedTable(columns, rows, whenEmpty) {
   if (rows.length === 0) {
     return [note(whenEmpty)];
   }
-  const more = rows.length > MAX_ROWS ? note(`${count(rows.length - MAX_ROWS)} more rows are not shown.`) : null;
-  return [table(columns, rows.slice(0, MAX_ROWS)), more];
+  const more = rows.length > MAX_ROWS ? warning(`The list is incomplete: it has ${MAX_ROWS} of ${count(rows.length)} rows.`) : null;
+  return [more, table(columns, rows.slice(0, MAX_ROWS))];
 }
 
 /** Renders the data of a topic, with a warning if it is incomplete or old. */
@@ -32,8 +32,8 @@ export function topic(latest, now, render) {
   }
   const age = now - latest.updated;
   const problem = age > MAX_TOPIC_AGE_MILLIS ? `Not updated for ${duration(age)}.` : latest.problem;
-  const warning = problem ? element("span", { class: "note bad" }, problem) : null;
-  return [warning, ...(latest.problem && latest.data === null ? [] : render(latest.data))];
+  const alert = problem ? element("span", { class: "note bad" }, problem) : null;
+  return [alert, ...(latest.problem && latest.data === null ? [] : render(latest.data))];
 }
 
 function nodeRows(cluster, lanes) {
@@ -125,17 +125,19 @@ export function jobs(list) {
     inputs.total < 0
       ? count(inputs.done)
       : [progress(inputs.done + inputs.failed, inputs.total), `${count(inputs.done)} of ${count(inputs.total)}`];
-  return limitedTable([
-    ["Job", (job) => job.name, "text"],
+  const failed = ({ id, inputs }) => (inputs.failed > 0 ? jobLink(id, element("span", { class: "bad" }, count(inputs.failed))) : "0");
+  const older = list.length >= JOBS_OF_A_WORKER ? warning(`Earlier jobs may be missing, because a worker keeps ${JOBS_OF_A_WORKER}.`) : null;
+  return [older, ...limitedTable([
+    ["Job", (job) => jobLink(job.id, job.name), "text"],
     ["State", (job) => stateBadge(job.state)],
     ["Done", done],
-    ["Failed", (job) => element("span", { class: job.inputs.failed > 0 ? "bad" : "" }, count(job.inputs.failed)), "number"],
+    ["Failed", failed, "number"],
     ["Rate", (job) => rate(job.perSecond), "number"],
     ["Elapsed", (job) => duration(job.elapsedMillis), "number"],
     ["Time left", (job) => (job.state === "running" ? duration(job.remainingMillis) : ""), "number"],
     ["Reused", (job) => (job.inputs.reused > 0 ? count(job.inputs.reused) : ""), "number"],
     ["Submitter", (job) => job.submitter, "text"],
-  ], list, "There are no jobs yet. Start one with: cusinart submit FILE");
+  ], list, "No job has run since the workers started. Start one with: cusinart submit FILE")];
 }
 
 /** The programs whose main runs on a worker. Most clusters have none, and show no table. */
@@ -153,26 +155,14 @@ export function programs(list) {
   ], list, "");
 }
 
-export function exceptionalTasks(bars) {
-  const rows = bars
-    .filter((bar) => bar.repeats || bar.state === "failed" || bar.state === "lost")
-    .toSorted((a, b) => b.start - a.start)
-    .slice(0, MAX_TASK_ROWS);
-  return limitedTable([
-    ["Started", (bar) => clock(bar.start)],
-    ["Task", (bar) => taskLink(bar.failure?.task ?? bar.task)],
-    ["Worker", (bar) => bar.node],
-    ["Attempt", outcome, "text"],
-  ], rows, "None in the last 10 minutes.");
-}
-
 export function events(list) {
   const alarming = ["suspected", "down", "removed", "crashed", "gc-pause"];
-  return limitedTable([
+  const omitted = (list[0]?.sequence ?? 0) - list.length;
+  return [omitted > 0 ? warning(`The list is incomplete: ${count(omitted)} earlier events are left out.`) : null, ...limitedTable([
     ["Time", (event) => clock(event.wallMillis)],
     ["Kind", (event) => element("span", { class: alarming.includes(event.kind) ? "bad" : "" }, event.kind)],
     ["Event", (event) => event.text, "text"],
-  ], list, "There are no events.");
+  ], list, "There are no events.")];
 }
 
 export function shards(list) {

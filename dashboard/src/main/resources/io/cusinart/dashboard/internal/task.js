@@ -1,129 +1,124 @@
-// The panel for one task. The fragment of the page's URL is the task's id.
+// The content of the panel for one task.
 
-import { byId, element, fetchJson, note, table, update } from "./dom.js";
+import { element, heading, jobLink, note, table } from "./dom.js";
+import { DEBUG_ONLY } from "./failures.js";
 import { clock, count, duration, notableInput, outcome } from "./format.js";
 import { stateBadge } from "./tables.js";
 
-const REFRESH_MILLIS = 2_000;
-const TIMEOUT_MILLIS = 10_000;
-const OUTCOMES = ["completed", "failed", "rejected", "cancelled", "unknown"];
+/** Returns the worker and the attempt in which the task has failed, from any source that knows them. */
+function findFailedAttempt({ task, failure, bars, report }) {
+  const reported = report?.attempts.findLast((each) => each.end === "failed");
+  return failure ?? bars.findLast((bar) => bar.failure?.task === task) ?? (reported && { node: reported.node, attempt: reported.number });
+}
 
-const heading = (text) => element("h3", {}, text);
-let shown = 0;
+/** The submitter records a batch as a whole, under the id of its first task. */
+function isInBatch({ task, bars, report }) {
+  return bars.at(-1)?.elements > 1 || Boolean(report && !report.placement.startsWith(`task ${task} `));
+}
 
-function attempts({ report, bars }) {
+function attempts(details, failed, batch) {
+  const { report, bars, answered } = details;
+  const hasFailed = (number, node) => failed?.attempt === number && failed.node === node;
   if (report && report.attempts.length > 0) {
     const known = (micros) => (micros > 0 ? duration(micros / 1_000) : "–");
+    const end = (each) => (hasFailed(each.number, each.node) ? "failed" : each.end === "open" ? "not ended" : each.end);
     return table([
       ["Attempt", (each) => each.number],
       ["Worker", (each) => each.node, "text"],
-      ["Queued", (each) => known(each.queuedMicros), "number"],
-      ["Ran", (each) => known(each.ranMicros), "number"],
-      ["End", (each) => stateBadge(each.end)],
+      [batch ? "Batch queued" : "Queued", (each) => known(each.queuedMicros), "number"],
+      [batch ? "Batch ran" : "Ran", (each) => known(each.ranMicros), "number"],
+      ["End", (each) => stateBadge(end(each))],
     ], report.attempts);
   }
   if (bars.length === 0) {
-    return note("No attempt of this task is known.");
+    if (failed) {
+      return note(`Attempt ${failed.attempt} has failed on ${failed.node}.`);
+    }
+    return note(answered.length === 0 ? "No worker replies." : "No node that replies has a record of an attempt.");
   }
   return table([
     ["Attempt", (bar) => bar.attempt],
     ["Worker", (bar) => bar.node, "text"],
     ["Started", (bar) => clock(bar.start)],
-    ["Ran", (bar) => duration(bar.millis), "number"],
-    ["End", outcome, "text"],
+    [batch ? "Batch ran" : "Ran", (bar) => duration(bar.millis), "number"],
+    ["End", (bar) => (hasFailed(bar.attempt, bar.node) ? stateBadge("failed") : (batch ? "batch " : "") + outcome(bar)), "text"],
   ], bars);
 }
 
-/** Returns the worker's record of the exception, or else what the timeline knows of it. */
-const failureOf = (details) => details.failure ?? details.bars.findLast((bar) => bar.failure?.task === details.task);
-
-function failure(details) {
-  const failed = failureOf(details);
-  if (!failed) {
-    return [];
+/** A batch and the call of an actor complete even if the task fails, and a timeout is a cancellation. */
+function state({ report, bars }, failed, batch) {
+  const retried = report?.attempts.some((each) => each.end === "failed");
+  if (failed && !retried) {
+    return stateBadge("failed");
   }
-  const why = details.mayDebug ? "The worker does not have the message." : "The message and the stack trace need the role debug.";
+  const known = report?.state ?? bars.at(-1)?.state;
+  return known ? element("span", {}, batch ? "Its batch: " : "", stateBadge(known)) : null;
+}
+
+function whyGone({ answered }, { node }) {
+  return answered.includes(node)
+    ? `${node} no longer has the task, because it has restarted, or has dropped it for later failures.`
+    : `${node} had the task, and does not reply.`;
+}
+
+function exception(details, failed) {
+  const { failure, mayDebug } = details;
+  const text = failure ? failure.stack || failure.failure : failed.failure?.type;
   return [
     heading(`Failure on ${failed.node}`),
-    element("pre", { id: "failure" }, details.failure ? failed.stack || failed.failure : failed.failure.type),
-    details.failure && details.mayDebug ? null : note(why),
+    text ? element("pre", { id: "failure" }, text) : null,
+    failure ? null : note(`The message is gone: ${whyGone(details, failed)}`),
+    mayDebug ? null : note(DEBUG_ONLY),
   ];
 }
 
+function replay(details, failed) {
+  if (details.replay) {
+    return [element("pre", { id: "replay" }, details.replay), details.mayDebug ? null : note("The command needs the role debug.")];
+  }
+  if (details.failure?.unreplayable || details.bars.at(-1)?.code?.ofActor) {
+    return [note("The call of an actor cannot be replayed, and neither can a task that has failed without an exception of its body.")];
+  }
+  return [note(failed ? whyGone(details, failed) : "A task can be replayed while it runs, and after it has thrown an exception or timed out.")];
+}
+
 /** Names the task's job and input, and another input of its batch that takes the time. */
-function inputs({ task, input }, bar) {
-  const name = input?.job ? `${input.input} of the job ${input.job}` : "";
+function inputs({ task, input, failure }, bar, failed) {
+  const { job, jobId, name } = failure?.input.job ? failure.input : { ...input, name: input?.input };
+  const place = job ? element("strong", {}, `${name} of the job `, jobId ? jobLink(jobId, job) : job) : null;
   const ran = input?.micros > 0 ? `ran ${duration(input.micros / 1_000)}` : "";
-  const other = bar?.input && bar.input.task !== task;
+  const other = !failed && bar?.input && bar.input.task !== task;
   return [
-    name || ran ? element("p", { id: "task-input" }, element("strong", {}, name), name && ran ? ", " : "", ran) : null,
+    place || ran ? element("p", { id: "task-input" }, place, place && ran ? ", " : "", ran) : null,
+    failure?.input.text ? element("p", { id: "task-value" }, "Input: ", element("code", {}, failure.input.text)) : null,
     other ? element("p", {}, "In its batch: ", element("a", { href: `#${bar.input.task}` }, notableInput(bar))) : null,
   ];
 }
 
-function describe(details) {
-  const { report, bars, replay } = details;
+/** Leaves out the id, the state and the ends of the attempts, which may be those of a batch. */
+function placement({ placement: text }) {
+  return text.replace(/^task \S+ is \w+; /, "").replace(/^(attempt \d+ on |age \d).*\n?/gm, "");
+}
+
+export function describeTask(details) {
+  const { report, bars } = details;
   const bar = bars.at(-1);
-  const batch = bar?.elements > 1;
-  // A batch completes even if some of its tasks fail.
-  const failedInBatch = failureOf(details) && !report?.attempts.some((each) => each.end === "failed");
-  const state = failedInBatch ? "failed" : report?.state ?? (batch && bar.state === "failed" ? "completed" : bar?.state);
+  const batch = isInBatch(details);
+  const failed = findFailedAttempt(details);
+  const size = bar?.elements > 1 ? ` of ${count(bar.elements)}` : "";
   return [
-    element("p", {}, state ? stateBadge(state) : null, ` ${bar?.computation ?? details.failure?.computation ?? ""}`),
-    ...inputs(details, bar),
+    element("p", {}, state(details, failed, batch), ` ${bar?.computation || details.failure?.computation || ""}`),
+    ...inputs(details, bar, failed),
     report ? note(`Submitted by ${report.submitter}.`) : null,
-    batch ? note(`The task ran in a batch of ${count(bar.elements)}; the attempts below are those of the batch.`) : null,
+    batch ? note(`The task ran in a batch${size}${failed ? "" : ", which completes even if some of its tasks fail"}.`) : null,
+    ...(failed ? exception(details, failed) : []),
     heading("Attempts"),
-    attempts(details),
+    attempts(details, failed, batch),
     heading("Why it ran there"),
     report
-      ? element("pre", { id: "placement" }, report.placement)
-      : note("No node has the submitter's record. A submitter keeps its last 1,000 tasks, and loses them if it is killed."),
-    ...failure(details),
+      ? element("pre", { id: "placement" }, placement(report))
+      : note("No node that replies has the submitter's record. A submitter keeps its last 1,000 tasks, and loses them if it is killed."),
     heading("Replay on your machine"),
-    replay
-      ? element("pre", { id: "replay" }, replay)
-      : note("A task can be replayed while it runs, and after it has thrown an exception."),
+    ...replay(details, failed),
   ];
-}
-
-async function show() {
-  const request = ++shown;
-  const id = new URLSearchParams(`id=${location.hash.slice(1)}`).get("id");
-  byId("task").hidden = id === "";
-  if (id === "") {
-    return;
-  }
-  if (byId("task-title").textContent !== `Task ${id}`) {
-    update(byId("task-title"), `Task ${id}`);
-    update(byId("task-body"), note("Asking the nodes."));
-  }
-  let content;
-  let settled = false;
-  try {
-    const details = await fetchJson(`api/task?id=${encodeURIComponent(id)}`, TIMEOUT_MILLIS);
-    content = describe(details);
-    settled = OUTCOMES.includes(details.report?.state) && details.bars.every((bar) => bar.state !== "running");
-  } catch (error) {
-    content = [element("p", { class: "bad" }, error.message)];
-  }
-  if (request === shown) {
-    update(byId("task-body"), content);
-    setTimeout(() => request === shown && !settled && show(), REFRESH_MILLIS);
-  }
-}
-
-export function startTaskPanel() {
-  const close = () => {
-    history.pushState(null, "", location.pathname);
-    show();
-  };
-  addEventListener("hashchange", show);
-  addEventListener("keydown", (event) => event.key === "Escape" && location.hash && close());
-  byId("task-close").addEventListener("click", close);
-  byId("find").addEventListener("submit", (event) => {
-    event.preventDefault();
-    location.hash = byId("find-id").value.trim();
-  });
-  show();
 }

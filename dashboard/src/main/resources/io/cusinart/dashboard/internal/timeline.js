@@ -3,41 +3,16 @@
 import { timeAxis } from "./charts.js";
 import { byId, color, element, update } from "./dom.js";
 import { count, duration, notableInput, outcome, rate } from "./format.js";
+import { findSlowWorkers } from "./slow.js";
 
 const AXIS_HEIGHT = 24;
 const LANE_PADDING = 7;
 const MAX_TALL_LANES = 12;
 const MAX_ROW_HEIGHT = 26;
 const MAX_ARROWS = 40;
-const SLOW_FACTOR = 2;
-const MIN_SLOW_SAMPLE = 5;
-const MIN_SLOW_MILLIS = 1;
 const OUTAGE_LABELS = { silent: "no reply", restarted: "down, then restarted", left: "left the cluster" };
 
 const endOf = (bar) => bar.start + bar.millis;
-const median = (numbers) => numbers.toSorted((a, b) => a - b)[numbers.length >> 1];
-
-/**
- * Returns, by worker, how many times longer its tasks take than those of the other workers, if that
- * is at least twice. It compares the medians of one computation, per input.
- */
-function findSlowWorkers(bars) {
-  const factors = new Map();
-  const completed = bars.filter((bar) => bar.state === "completed");
-  for (const ofComputation of Map.groupBy(completed, (bar) => bar.computation).values()) {
-    const medians = [...Map.groupBy(ofComputation, (bar) => bar.node)]
-      .filter(([, own]) => own.length >= MIN_SLOW_SAMPLE)
-      .map(([node, own]) => ({ node, millis: median(own.map((bar) => bar.millis / bar.elements)) }));
-    for (const { node, millis } of medians) {
-      const others = medians.filter((each) => each.node !== node).map((each) => each.millis);
-      const factor = others.length === 0 ? 0 : millis / Math.max(MIN_SLOW_MILLIS, median(others));
-      if (factor >= Math.max(SLOW_FACTOR, factors.get(node) ?? 0)) {
-        factors.set(node, factor);
-      }
-    }
-  }
-  return factors;
-}
 
 /** Assigns rows, so that concurrent bars do not overlap (greedy interval partitioning). */
 function assignRows(bars) {
@@ -61,7 +36,7 @@ function kindOf(bar, slow) {
   if (bar.repeats) {
     return "repeated";
   }
-  return slow && bar.state === "completed" ? "slow" : bar.state;
+  return slow.has(bar) ? "slow" : bar.state;
 }
 
 /** Draws the lanes with uPlot's axis and selection, and handles the pointer. */
@@ -70,6 +45,9 @@ export class Timeline {
   #lanes = [];
   #boxes = [];
   #now = 0;
+
+  /** The last movement of the pointer, while that is over the timeline. */
+  #pointer = null;
 
   /** @param onZoom is called with the start and the end of a time range that the user selects */
   constructor(onZoom) {
@@ -96,7 +74,7 @@ export class Timeline {
     this.#plot = new uPlot(options, [[], []], byId("timeline"));
     const { over } = this.#plot;
     over.addEventListener("mousemove", (event) => this.#showTooltip(event));
-    over.addEventListener("mouseleave", () => (byId("tooltip").hidden = true));
+    over.addEventListener("mouseleave", () => this.#showTooltip(null));
     over.addEventListener("click", (event) => {
       const bar = this.#barAt(event);
       if (bar) {
@@ -110,7 +88,8 @@ export class Timeline {
     const slow = findSlowWorkers(bars);
     const byNode = Map.groupBy(bars, (bar) => bar.node);
     this.#now = now;
-    this.#lanes = lanes.map((lane) => ({ ...lane, slow: slow.get(lane.node), ...assignRows(byNode.get(lane.node) ?? []) }));
+    this.#lanes = lanes.map((lane) =>
+      ({ ...lane, slow: slow.factors.get(lane.node), slowBars: slow.bars, ...assignRows(byNode.get(lane.node) ?? []) }));
 
     const compact = lanes.length > MAX_TALL_LANES;
     const laneHeight = compact ? 20 : lanes.length <= 4 ? 68 : 42;
@@ -157,6 +136,7 @@ export class Timeline {
       }
     }
     ctx.restore();
+    this.#showTooltip(this.#pointer);
   }
 
   #barAt(event) {
@@ -169,7 +149,8 @@ export class Timeline {
   }
 
   #showTooltip(event) {
-    const bar = this.#barAt(event);
+    this.#pointer = event;
+    const bar = event && this.#barAt(event);
     const tooltip = byId("tooltip");
     tooltip.hidden = !bar;
     this.#plot.over.style.cursor = bar ? "pointer" : "";
@@ -214,7 +195,7 @@ function layOut(lane, laneTop, laneHeight, x) {
   const tops = [laneTop + padding];
   heights.forEach((height) => tops.push(tops.at(-1) + height));
   return lane.placed.map(({ bar, row }) => {
-    const kind = kindOf(bar, lane.slow);
+    const kind = kindOf(bar, lane.slowBars);
     const prominent = kind === "failed" || kind === "repeated" || kind === "lost";
     const left = x(bar.start);
     return {

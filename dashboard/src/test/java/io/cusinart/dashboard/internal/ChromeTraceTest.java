@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class ChromeTraceTest {
   private static Bar bar(String node, long start, double millis, @Nullable InputTime input) {
-    var work = new Bar.Work("t-1-1", 1, 3, "Work");
+    var work = new Bar.Work("t-1-1", 1, 3, "Work", null);
     return new Bar(node, work, start, millis, "completed", null, null, input);
   }
 
@@ -24,7 +24,8 @@ final class ChromeTraceTest {
                     bar("node-10", 5, 0, null),
                     bar("node-2", 11, 1, null),
                     bar("node-2", 1, 10, slowest),
-                    bar("node-2", 10, 2.5, null)))
+                    bar("node-2", 10, 2.5, null)),
+                List.of("node-10"))
             .traceEvents();
 
     assertThat(events)
@@ -37,6 +38,7 @@ final class ChromeTraceTest {
             tuple("M", "process_name", 2, 0, 0L, 0L),
             tuple("X", "Work", 2, 1, 5_000L, 1L));
     assertThat(events.get(0).args()).containsEntry("name", "node-2");
+    assertThat(events.get(4).args()).containsEntry("name", "node-10 (a sample of its attempts)");
     assertThat(events.get(1).args())
         .containsEntry("input", "input 1")
         .containsEntry("inputTask", "t-1-2")

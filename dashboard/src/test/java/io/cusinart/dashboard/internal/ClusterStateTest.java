@@ -43,7 +43,7 @@ final class ClusterStateTest {
   }
 
   private static Span span(String task, int attempt, State state) {
-    return new Span(task, attempt, 3, "Work", 500_000, 200_000, state, null);
+    return new Span(task, attempt, 3, "Work", 500_000, 200_000, state, null, null);
   }
 
   /** Lets a second pass, and then delivers a reply of the worker "a". */
@@ -54,6 +54,23 @@ final class ClusterStateTest {
 
   private Lane.View lane() {
     return state.overview("").lanes().getFirst();
+  }
+
+  @Test
+  void aTimelineIsIncompleteForAsLongAsItCoversAttemptsThatWereLeftOut() {
+    reply("first", 1, List.of(span("t-1-1", 1, State.COMPLETED)));
+    assertThat(state.incompleteWorkers()).isEmpty();
+
+    reply("first", 3, List.of(span("t-1-7", 1, State.COMPLETED)));
+    assertThat(state.incompleteWorkers()).as("the worker has dropped one").containsExactly("a");
+
+    clock.addAndGet(ClusterState.RETENTION_MILLIS);
+    assertThat(state.incompleteWorkers()).isEmpty();
+
+    var sampled =
+        new TimelinePage("first", 3, 9, false, List.of(), List.of(), Map.of(), 60_000_000);
+    state.timelineReceived("a", sampled, clock.get(), Map.of());
+    assertThat(lane().incompleteUntil()).isEqualTo(clock.get() - 60_000);
   }
 
   @Test
@@ -147,10 +164,10 @@ final class ClusterStateTest {
     assertThat(lane().perSecond()).isEqualTo(40);
 
     clock.addAndGet(60_000);
-    assertThat(lane()).isEqualTo(new Lane.View("a", List.of(), List.of(), null, false, ""));
+    assertThat(lane()).isEqualTo(new Lane.View("a", List.of(), List.of(), null, false, "", 0));
 
     reply("second", 50, List.of());
-    assertThat(lane()).isEqualTo(new Lane.View("a", List.of(), List.of(), null, false, ""));
+    assertThat(lane()).isEqualTo(new Lane.View("a", List.of(), List.of(), null, false, "", 0));
     assertThat(state.overview("").changes().bars()).isEmpty();
   }
 

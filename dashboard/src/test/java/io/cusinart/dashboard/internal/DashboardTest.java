@@ -46,7 +46,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("client")
 final class DashboardTest {
   private static final List<String> ROUTES =
-      List.of("/", "/main.js", "/uplot.js", "/api/overview", "/api/task?id=t-1-1", "/api/trace");
+      List.of(
+          "/",
+          "/main.js",
+          "/uplot.js",
+          "/api/overview",
+          "/api/task?id=t-1-1",
+          "/api/job?id=0123abcd",
+          "/api/trace");
 
   /** Fails for a negative input, with a message that only some users may see. */
   record Check() implements DistributedComputation<Integer, Integer> {
@@ -119,6 +126,7 @@ final class DashboardTest {
       assertThat(browser.get("/api/task?id=%3Cb%3E"))
           .startsWith("HTTP/1.1 400")
           .contains("text/plain", "a task id looks like");
+      assertThat(browser.get("/api/job?id=x")).startsWith("HTTP/1.1 400").contains("a job id");
       assertThat(browser.get("/api/overview?cursor=%zz")).startsWith("HTTP/1.1 400");
       assertThat(browser.get("/../../../../reference.conf")).startsWith("HTTP/1.1 404");
       await()

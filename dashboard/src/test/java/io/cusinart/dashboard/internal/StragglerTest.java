@@ -100,7 +100,12 @@ final class StragglerTest {
       } finally {
         GATE.complete(true);
       }
-      // This dashboard has not polled before the request.
+      // These dashboards have not polled before the request.
+      try (var dashboard = dashboardOf(worker)) {
+        JsonNode input = get(dashboard, "api/task?id=" + Stages.join(WAITING)).at("/bars/0/input");
+        assertThat(get(dashboard, "api/job?id=" + input.path("jobId").asText()).path("slowest"))
+            .anySatisfy(each -> assertThat(each.path("input").asText()).isEqualTo("input 3217"));
+      }
       try (var dashboard = dashboardOf(worker)) {
         assertThat(get(dashboard, "api/trace").path("traceEvents"))
             .anySatisfy(event -> {

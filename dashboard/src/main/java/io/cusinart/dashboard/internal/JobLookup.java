@@ -1,0 +1,106 @@
+package io.cusinart.dashboard.internal;
+
+import io.cusinart.core.internal.debug.FailedTask;
+import io.cusinart.core.internal.debug.FailurePage;
+import io.cusinart.core.internal.debug.ReplayCommands;
+import io.cusinart.core.internal.history.InputTime;
+import io.cusinart.core.internal.history.RunTimes;
+import io.cusinart.core.internal.history.TimelineCommand;
+import io.cusinart.core.jobs.JobStatus;
+import io.cusinart.dashboard.internal.AdminClient.QueryException;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the failures and the slowest inputs of a job. Thread-safe; methods block. */
+final class JobLookup {
+
+  /**
+   * The reply to {@code /api/job}.
+   *
+   * @param job null if no worker has listed it
+   * @param failures the latest ones, without users' data unless the caller may see it
+   * @param silent the workers that have not answered
+   */
+  record Details(
+      @Nullable JobStatus job,
+      List<FailedTask> failures,
+      List<SlowInput> slowest,
+      List<String> silent,
+      boolean mayDebug) {}
+
+  /** An input with its duration, which is that so far if it is running. */
+  record SlowInput(String node, String task, String input, double millis, boolean running) {
+    static SlowInput of(String node, InputTime time) {
+      return new SlowInput(node, time.task(), time.input(), time.micros() / 1_000.0, false);
+    }
+  }
+
+  private record Answer(List<FailedTask> failures, List<SlowInput> slowest) {}
+
+  private final AdminClient admin;
+  private final ClusterState state;
+
+  JobLookup(AdminClient admin, ClusterState state) {
+    this.admin = admin;
+    this.state = state;
+  }
+
+  Details describe(String id, boolean mayDebug) {
+    Map<NodeRow, Answer> answers =
+        ParallelQueries.askAll(state.responsiveWorkers(), worker -> ask(worker, id));
+    Stream<FailedTask> failures = answers.values().stream().flatMap(it -> it.failures().stream());
+    Stream<SlowInput> ranked = answers.values().stream().flatMap(it -> it.slowest().stream());
+    Stream<SlowInput> seen = state.timeline().stream().flatMap(bar -> inputOf(bar, id));
+    return new Details(
+        state.jobs().find(id, state.now()).orElse(null),
+        FailureLog.rowsOf(Stream.concat(failures, state.failures().ofJob(id).stream()), mayDebug),
+        slowestOf(Stream.concat(ranked, seen)),
+        state.workersExcept(answers.keySet()),
+        mayDebug);
+  }
+
+  private Answer ask(NodeRow worker, String id) throws QueryException {
+    FailurePage page =
+        admin.query(
+            worker.address(),
+            ReplayCommands.SERVICE,
+            ReplayCommands.PAGE,
+            new FailurePage.Query(null, 0, id),
+            FailurePage.class);
+    InputTime[] slowest =
+        admin.query(
+            worker.address(),
+            TimelineCommand.SERVICE,
+            TimelineCommand.JOB,
+            new TimelineCommand.Run(id),
+            InputTime[].class);
+    return new Answer(
+        page.failures(), Stream.of(slowest).map(it -> SlowInput.of(worker.name(), it)).toList());
+  }
+
+  /** The timeline adds short inputs, running ones, and those of workers that are gone. */
+  private static Stream<SlowInput> inputOf(Bar bar, String job) {
+    InputTime input = bar.input();
+    if (input == null || !input.jobId().equals(job)) {
+      return Stream.empty();
+    }
+    if (bar.state().equals("running") && bar.work().elements() == 1) {
+      return Stream.of(new SlowInput(bar.node(), input.task(), input.input(), bar.millis(), true));
+    }
+    return input.micros() > 0 ? Stream.of(SlowInput.of(bar.node(), input)) : Stream.empty();
+  }
+
+  /** An input with several attempts is listed with the longest one. */
+  private static List<SlowInput> slowestOf(Stream<SlowInput> inputs) {
+    var listed = new HashSet<String>();
+    return inputs
+        .sorted(Comparator.comparingDouble(SlowInput::millis).reversed())
+        .filter(each -> listed.add(each.task()))
+        .limit(RunTimes.MAX_INPUTS)
+        .toList();
+  }
+}

@@ -1,0 +1,46 @@
+// The content of the panel for one job: its failures and its slowest inputs.
+
+import { element, heading, note, taskLink, warning } from "./dom.js";
+import { DEBUG_ONLY, failureTable } from "./failures.js";
+import { count, duration } from "./format.js";
+import { limitedTable, MAX_ROWS, stateBadge } from "./tables.js";
+
+/** Explains why the list has fewer inputs than the job counts as failed. */
+function unlisted({ job, failures }) {
+  const missing = (job?.inputs.failed ?? 0) - new Set(failures.map((each) => each.task)).size;
+  if (failures.length >= MAX_ROWS) {
+    return warning(`The list is incomplete: it has the latest ${count(failures.length)} failures.`);
+  }
+  return missing <= 0 ? null : warning(`The list is incomplete: no worker has a record for ${count(missing)} of the failed inputs. ` +
+    "Such an input was cancelled, rejected or lost, or has timed out before it started; or its worker has restarted, " +
+    "or has dropped it for later failures; or its program has an earlier release.");
+}
+
+function progress({ state, name, inputs, submitter }) {
+  const total = inputs.total < 0 ? "" : ` of ${count(inputs.total)}`;
+  return [
+    element("p", {}, stateBadge(state), " ", element("strong", {}, name)),
+    note(`Done: ${count(inputs.done)}${total}. Failed: ${count(inputs.failed)}. Submitted by ${submitter}.`),
+  ];
+}
+
+export function describeJob(details) {
+  const { job, failures, slowest, silent, mayDebug } = details;
+  return [
+    ...(job ? progress(job) : [note("No worker that replies lists this job.")]),
+    silent.length > 0 ? warning(`The lists may lack inputs of workers that do not reply or have an earlier release: ${silent.join(", ")}.`) : null,
+    heading("Failures"),
+    element("div", { id: "job-failures", class: "scroll" },
+      unlisted(details),
+      mayDebug || failures.length === 0 ? null : note(DEBUG_ONLY),
+      failureTable(failures, false, "No worker has recorded one.")),
+    heading("Slowest inputs"),
+    element("div", { id: "job-slowest", class: "scroll" }, limitedTable([
+      ["Input", (each) => each.input, "text"],
+      ["Ran", (each) => duration(each.millis) + (each.running ? " so far" : ""), "number"],
+      ["Worker", (each) => each.node],
+      ["Task", (each) => taskLink(each.task)],
+    ], slowest, "No time of an input is known.")),
+    slowest.length > 0 ? note("Of a batch, only the slowest input is listed.") : null,
+  ];
+}
