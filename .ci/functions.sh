@@ -48,7 +48,7 @@ install_tools() {
   local package
   for package in redis-server redis-tools python3-redis prometheus \
     rclone awscli s3cmd python3-boto3 curl protobuf-compiler python3-grpcio python3-protobuf \
-    iproute2 nftables strace e2fsprogs openssl openssh-server fonts-dejavu-core; do
+    iproute2 nftables strace e2fsprogs openssl libnss3-tools openssh-server fonts-dejavu-core; do
     [[ $(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null) == installed ]] ||
       install "$package" || echo "$package is not installed: its tests are skipped"
   done

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import org.openqa.selenium.NoSuchElementException;
 import com.sun.security.auth.module.UnixSystem;
 import java.io.File;
 import java.io.IOException;
@@ -28,6 +29,10 @@ final class Browser implements AutoCloseable {
   private final ChromeDriver driver;
 
   Browser() {
+    this(Map.of());
+  }
+
+  private Browser(Map<String, String> environment) {
     var options =
         new ChromeOptions()
             .setBinary(find("chromium"))
@@ -44,9 +49,37 @@ final class Browser implements AutoCloseable {
       // Chromium does not start as root otherwise.
       options.addArguments("--no-sandbox");
     }
+    // Nobody is there to pick a certificate, and a browser of the tests has at most one.
+    var anyCertificate = Map.of("setting", Map.of("filters", List.of(Map.of())));
+    options.setExperimentalOption(
+        "prefs",
+        Map.of(
+            "profile.content_settings.exceptions.auto_select_certificate",
+            Map.of("https://127.0.0.1:*,*", anyCertificate)));
     // With both paths given, Selenium downloads nothing.
     var service = new ChromeDriverService.Builder().usingDriverExecutable(find("chromedriver"));
-    driver = new ChromeDriver(service.build(), options);
+    driver = new ChromeDriver(service.withEnvironment(environment).build(), options);
+  }
+
+  /**
+   * Starts a browser that has imported a user's certificate and its authority, as the guide says.
+   *
+   * @param user the folder that {@code cusinart ca issue} has written
+   * @param home a folder for the browser's store of certificates
+   */
+  static Browser withCertificate(Installation installation, Path user, Path home)
+      throws IOException {
+    List.of("openssl", "certutil", "pk12util").forEach(Browser::find);
+    String script =
+        """
+        mkdir -p "$2/.pki/nssdb" && cd "$2" && store=sql:.pki/nssdb
+        openssl pkcs12 -export -in "$1/certificate.pem" -inkey "$1/key.pem" -out user.p12 -passout pass:
+        certutil -d $store -N --empty-password
+        certutil -d $store -A -n authority -t C,, -i "$1/authority.pem"
+        pk12util -d $store -i user.p12 -W ''
+        """;
+    installation.exec("sh", "-ec", script, "sh", user.toString(), home.toString()).awaitExit(0);
+    return new Browser(Map.of("HOME", home.toString()));
   }
 
   private static File find(String program) {
@@ -54,11 +87,18 @@ final class Browser implements AutoCloseable {
         .map(directory -> new File(directory, program))
         .filter(File::canExecute)
         .findFirst()
-        .orElseGet(() -> abort("needs Debian's packages chromium and chromium-driver"));
+        .orElseGet(
+            () -> abort("needs Debian's packages chromium, chromium-driver and libnss3-tools"));
   }
 
   void open(String url) {
     driver.get(url);
+  }
+
+  /** Returns the body of a route as the open page gets it. */
+  String fetch(String path) {
+    return String.valueOf(
+        driver.executeScript("return fetch(arguments[0]).then((reply) => reply.text());", path));
   }
 
   /** Waits until the visible text of an element matches, and returns that text. */
@@ -70,7 +110,7 @@ final class Browser implements AutoCloseable {
     return textOf(id);
   }
 
-  private String textOf(String id) {
+  String textOf(String id) {
     return String.valueOf(
         driver.executeScript(
             "const found = document.getElementById(arguments[0]);"
@@ -78,11 +118,11 @@ final class Browser implements AutoCloseable {
             id));
   }
 
-  /** Clicks an element, which the page may replace at any moment. */
+  /** Clicks an element, which the page may add or replace at any moment. */
   void click(String xpath) {
     await(xpath)
         .atMost(Installation.TIMEOUT)
-        .ignoreException(StaleElementReferenceException.class)
+        .ignoreExceptionsMatching(each -> each instanceof StaleElementReferenceException || each instanceof NoSuchElementException)
         .untilAsserted(() -> driver.findElement(By.xpath(xpath)).click());
   }
 

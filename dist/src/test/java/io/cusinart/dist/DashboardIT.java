@@ -123,8 +123,8 @@ final class DashboardIT {
       Files.createFile(installation.work().resolve("go"));
       assertThat(job.awaitExit(0)).contains("30 outcomes");
       browser.awaitText("jobs", "finished\\s+29 of 30\\s+1\\s");
-      browser.awaitText("exceptional", "completed, re-dispatched from node-1");
-      browser.awaitText("exceptional", "failed with IllegalStateException");
+      browser.awaitText("redispatches", "completed, re-dispatched from node-1");
+      browser.awaitText("failures", "input 29: 29\\s+IllegalStateException");
       await().until(() -> browser.timelinePixels("repeated") > 0);
       browser.saveScreenshots("kill");
 
@@ -144,11 +144,11 @@ final class DashboardIT {
   private static void checkTaskPanels(Installation installation, Browser browser)
       throws IOException {
     browser.click("//tr[contains(., 'completed, re-dispatched from node-1')]//a");
-    browser.awaitText("task-body", "node-1\\s[^\n]*(lost|suspected)");
+    browser.awaitText("panel-body", "node-1\\s[^\n]*(lost|suspected)");
     browser.awaitText("placement", "(?s)-> node-1 .*attempt \\d+ -> node-");
-    browser.click("//button[@id='task-close']");
+    browser.click("//button[@id='panel-close']");
 
-    browser.click("//tr[contains(., 'failed with')]//a");
+    browser.click("//div[@id='failures']//a[@class='id']");
     assertThat(browser.awaitText("failure", "is not a number")).contains(MARKUP);
     assertThat(browser.awaitText("task-input", "input 29 of the job")).contains(MARKUP);
     browser.saveScreenshots("task");

@@ -113,6 +113,7 @@ final class HouseRulesTest {
           "BuildCleanup.runHooks",
           "BuildLoader.awaitRetired",
           "ProgramResources.stopProcesses",
+          "InputDescriber.describe",
           "WorkerSupport.close",
           "WorkerSupport.closeIdleValues",
           "BuildLoader.closeValuesExceptOf",
