@@ -108,12 +108,13 @@ final class HouseRulesTest {
           "IdleThreads.awaitAndCheckBodies",
           // On a pool's own thread between two tasks, for 80 ms at most.
           "Anticipation.awaitSuccessor",
+          // On the thread of a failed task, for 2 s at most.
+          "InputDescriber.describe",
           // On the threads that load and unload builds, and when a worker closes.
           "BuildCleanup.awaitEnd",
           "BuildCleanup.runHooks",
           "BuildLoader.awaitRetired",
           "ProgramResources.stopProcesses",
-          "InputDescriber.describe",
           "WorkerSupport.close",
           "WorkerSupport.closeIdleValues",
           "BuildLoader.closeValuesExceptOf",
