@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import org.openqa.selenium.NoSuchElementException;
 import com.sun.security.auth.module.UnixSystem;
 import java.io.File;
 import java.io.IOException;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
+import org.openqa.selenium.NoSuchElementException;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -122,7 +122,9 @@ final class Browser implements AutoCloseable {
   void click(String xpath) {
     await(xpath)
         .atMost(Installation.TIMEOUT)
-        .ignoreExceptionsMatching(each -> each instanceof StaleElementReferenceException || each instanceof NoSuchElementException)
+        .ignoreExceptionsMatching(each ->
+            each instanceof StaleElementReferenceException
+                || each instanceof NoSuchElementException)
         .untilAsserted(() -> driver.findElement(By.xpath(xpath)).click());
   }
 

@@ -136,7 +136,10 @@ final class FailureListTest {
     }
 
     assertThat(failuresOf(null))
-        .extracting(FailedTask::computation, FailedTask::failure, FailedTask::unreplayable)
+        .extracting(
+            it -> it.summary().computation(),
+            it -> it.summary().failure(),
+            FailedTask::unreplayable)
         .containsExactly(
             tuple(
                 "calls of the actor Account", "java.lang.IllegalStateException: overdrawn", true));

@@ -3,6 +3,7 @@ package io.cusinart.cli.admin;
 import io.cusinart.api.internal.ControlCharacters;
 import io.cusinart.core.internal.debug.FailedTask;
 import io.cusinart.core.internal.debug.ReplayCommands;
+import io.cusinart.core.internal.debug.TaskSummary;
 import io.cusinart.core.jobs.JobStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ record FailedTaskTable(List<FailedTask> failures, long nowMillis) {
     var lines = new ArrayList<String>();
     lines.add(ROW.formatted("TASK", "NODE", "AGO", "COMPUTATION", "EXCEPTION"));
     for (FailedTask each : failures) {
-      lines.add(rowOf(each));
+      lines.add(rowOf(each.summary()));
       String details = detailsOf(each);
       if (!details.isEmpty()) {
         lines.add("  " + details);
@@ -33,7 +34,7 @@ record FailedTaskTable(List<FailedTask> failures, long nowMillis) {
     return List.copyOf(lines);
   }
 
-  private String rowOf(FailedTask task) {
+  private String rowOf(TaskSummary task) {
     String failure = task.failure().lines().findFirst().orElse("");
     return ROW.formatted(
         task.task(),

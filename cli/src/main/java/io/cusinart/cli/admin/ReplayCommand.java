@@ -140,7 +140,7 @@ public final class ReplayCommand implements Callable<Integer> {
                 .askAll(ReplayCommands.SERVICE, ReplayCommands.LIST, Map.of(), FailedTask[].class)
                 .stream()
                 .flatMap(answer -> Arrays.stream(answer.reply()))
-                .sorted(Comparator.comparingLong(FailedTask::epochMillis).reversed())
+                .sorted(Comparator.comparingLong(each -> -each.summary().epochMillis()))
                 .limit(ReplayCommands.MAX_LISTED)
                 .toList();
     new FailedTaskTable(failures, System.currentTimeMillis()).lines().forEach(out::println);

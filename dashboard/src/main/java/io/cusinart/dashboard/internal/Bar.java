@@ -30,12 +30,7 @@ record Bar(
     @Nullable InputTime input) {
 
   /** The task or batch that an attempt runs; see {@link TimelinePage.Span}. */
-  record Work(
-      String task,
-      int attempt,
-      int elements,
-      String computation,
-      TimelinePage.@Nullable Code code) {}
+  record Work(String task, int attempt, int elements, @JsonUnwrapped TimelinePage.Code code) {}
 
   /**
    * The attempt before another one.
@@ -68,7 +63,7 @@ record Bar(
     }
     return new Bar(
         node,
-        new Work(span.task(), span.attempt(), span.elements(), span.computation(), span.code()),
+        new Work(span.task(), span.attempt(), span.elements(), span.code()),
         now - span.ageMicros() / 1_000,
         span.ranMicros() / 1_000.0,
         span.state().name().toLowerCase(Locale.ROOT),
@@ -96,7 +91,7 @@ record Bar(
 
   /** Tests if the attempt is running, and its worker can therefore hand it out for a replay. */
   boolean runsReplayably() {
-    return state.equals("running") && (work.code() == null || !work.code().ofActor());
+    return state.equals("running") && !work.code().ofActor();
   }
 
   boolean isExceptional() {

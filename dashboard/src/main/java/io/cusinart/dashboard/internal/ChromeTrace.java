@@ -89,7 +89,7 @@ record ChromeTrace(Coverage otherData, List<Event> traceEvents) {
 
   private static String nameOf(Bar bar) {
     InputTime input = bar.input();
-    return input == null || input.job().isEmpty() ? bar.work().computation() : input.job();
+    return input == null || input.job().isEmpty() ? bar.work().code().computation() : input.job();
   }
 
   private static Map<String, Object> detailsOf(Bar bar) {
@@ -97,7 +97,7 @@ record ChromeTrace(Coverage otherData, List<Event> traceEvents) {
     details.put("task", bar.work().task());
     details.put("attempt", bar.work().attempt());
     details.put("elements", bar.work().elements());
-    details.put("computation", bar.work().computation());
+    details.put("computation", bar.work().code().computation());
     details.put("state", bar.state());
     InputTime input = bar.input();
     if (input != null) {

@@ -20,7 +20,7 @@ final class FailureLog {
   private static final int MAX_ROW_CHARS = 300;
 
   private static final Comparator<FailedTask> NEWEST_FIRST =
-      Comparator.comparingLong(FailedTask::epochMillis).reversed();
+      Comparator.comparingLong(each -> -each.summary().epochMillis());
 
   /**
    * The list as the page gets it.
@@ -113,7 +113,7 @@ final class FailureLog {
 
   /** Returns the latest failure of a task. */
   synchronized Optional<FailedTask> find(String task) {
-    return kept.stream().filter(each -> each.task().equals(task)).findFirst();
+    return kept.stream().filter(each -> each.summary().task().equals(task)).findFirst();
   }
 
   synchronized List<FailedTask> ofJob(String id) {

@@ -81,10 +81,10 @@ final class TaskLookup {
     Optional<FailedTask> held =
         answers.values().stream()
             .flatMap(Stream::of)
-            .max(Comparator.comparingInt(FailedTask::attempt));
+            .max(Comparator.comparingInt(each -> each.summary().attempt()));
     Optional<String> holder =
         held.filter(each -> !each.unreplayable())
-            .map(FailedTask::node)
+            .map(each -> each.summary().node())
             .or(() -> bars.stream().filter(Bar::runsReplayably).map(Bar::node).findFirst());
     TraceReport report = reportsOf(Stream.of(id)).get(id);
     return new Details(

@@ -10,12 +10,12 @@ const median = (numbers) => numbers.toSorted((a, b) => a - b)[numbers.length >> 
  * Returns a key that attempts share only if they are comparable, or null. A name is not enough,
  * because all lambdas of a class have the same one.
  */
-function workOf({ code, input, task }) {
+function workOf({ checksum, ofActor, input, task }) {
   if (input?.jobId) {
     return input.jobId;
   }
   const submitter = task.slice(0, task.lastIndexOf("-"));
-  return code?.checksum && !code.ofActor ? `${submitter} ${code.checksum} ${input?.job ?? ""}` : null;
+  return checksum && !ofActor ? `${submitter} ${checksum} ${input?.job ?? ""}` : null;
 }
 
 /**

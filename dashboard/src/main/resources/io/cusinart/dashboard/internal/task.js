@@ -16,6 +16,12 @@ function isInBatch({ task, bars, report }) {
   return bars.at(-1)?.elements > 1 || Boolean(report && !report.placement.startsWith(`task ${task} `));
 }
 
+/** Returns the attempts of a task alone that follow its failure in a batch, whose record lacks them. */
+function retriesOf({ task, bars, report }, failed) {
+  const recorded = (bar) => report?.attempts.some((each) => each.number === bar.attempt);
+  return bars.filter((bar) => failed && bar.task === task && bar.elements === 1 && bar.attempt > failed.attempt && !recorded(bar));
+}
+
 function attempts(details, failed, batch) {
   const { report, bars, answered } = details;
   const hasFailed = (number, node) => failed?.attempt === number && failed.node === node;
@@ -28,7 +34,8 @@ function attempts(details, failed, batch) {
       [batch ? "Batch queued" : "Queued", (each) => known(each.queuedMicros), "number"],
       [batch ? "Batch ran" : "Ran", (each) => known(each.ranMicros), "number"],
       ["End", (each) => stateBadge(end(each))],
-    ], report.attempts);
+    ], [...report.attempts, ...retriesOf(details, failed).map((bar) =>
+      ({ number: bar.attempt, node: bar.node, ranMicros: bar.millis * 1_000, end: bar.state }))]);
   }
   if (bars.length === 0) {
     if (failed) {
@@ -46,10 +53,10 @@ function attempts(details, failed, batch) {
 }
 
 /** A batch and the call of an actor complete even if the task fails, and a timeout is a cancellation. */
-function state({ report, bars }, failed, batch) {
-  const retried = report?.attempts.some((each) => each.end === "failed");
-  if (failed && !retried) {
-    return stateBadge("failed");
+function state(details, failed, batch) {
+  const { report, bars } = details;
+  if (failed && !report?.attempts.some((each) => each.end === "failed")) {
+    return stateBadge(retriesOf(details, failed).at(-1)?.state ?? "failed");
   }
   const known = report?.state ?? bars.at(-1)?.state;
   return known ? element("span", {}, batch ? "Its batch: " : "", stateBadge(known)) : null;
@@ -76,7 +83,7 @@ function replay(details, failed) {
   if (details.replay) {
     return [element("pre", { id: "replay" }, details.replay), details.mayDebug ? null : note("The command needs the role debug.")];
   }
-  if (details.failure?.unreplayable || details.bars.at(-1)?.code?.ofActor) {
+  if (details.failure?.unreplayable || details.bars.at(-1)?.ofActor) {
     return [note("The call of an actor cannot be replayed, and neither can a task that has failed without an exception of its body.")];
   }
   return [note(failed ? whyGone(details, failed) : "A task can be replayed while it runs, and after it has thrown an exception or timed out.")];

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.cusinart.core.internal.history.InputTime;
+import io.cusinart.core.internal.history.TimelinePage;
 import io.cusinart.dashboard.internal.ChromeTrace.Event;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class ChromeTraceTest {
   private static Bar bar(String node, long start, double millis, @Nullable InputTime input) {
-    var work = new Bar.Work("t-1-1", 1, 3, "Work", null);
+    var work = new Bar.Work("t-1-1", 1, 3, new TimelinePage.Code("Work", 0, false));
     return new Bar(node, work, start, millis, "completed", null, null, input);
   }
 

@@ -9,6 +9,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.events.Event;
 import io.cusinart.core.events.EventPage;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.internal.history.TimelinePage;
 import io.cusinart.core.internal.history.TimelinePage.Span;
 import io.cusinart.core.internal.history.TimelinePage.State;
@@ -43,7 +44,8 @@ final class ClusterStateTest {
   }
 
   private static Span span(String task, int attempt, State state) {
-    return new Span(task, attempt, 3, "Work", 500_000, 200_000, state, null, null);
+    return new Span(
+        task, attempt, 3, new TimelinePage.Code("Work", 0, false), 500_000, 200_000, state, null);
   }
 
   /** Lets a second pass, and then delivers a reply of the worker "a". */
@@ -71,6 +73,22 @@ final class ClusterStateTest {
         new TimelinePage("first", 3, 9, false, List.of(), List.of(), Map.of(), 60_000_000);
     state.timelineReceived("a", sampled, clock.get(), Map.of());
     assertThat(lane().incompleteUntil()).isEqualTo(clock.get() - 60_000);
+  }
+
+  @Test
+  void theTimelineOfAWorkerOfThePreviousReleaseIsShownAsPossiblyIncomplete() {
+    String json =
+        """
+        {"history": "h", "last": 1, "completed": 1, "sampled": false, "running": [],
+         "ended": [{"task": "t-1-1", "attempt": 1, "elements": 1, "computation": "Work",
+                    "ageMicros": 9, "ranMicros": 3, "state": "COMPLETED", "failure": null}],
+         "inputs": {"t-1-1/1": {"task": "t-1-1", "job": "j", "input": "input 0", "micros": 3}}}
+        """;
+    state.timelineReceived("a", CommandJson.read(json, TimelinePage.class), clock.get(), Map.of());
+
+    assertThat(CommandJson.write(state.timeline()))
+        .contains("\"computation\":\"Work\"", "\"checksum\":0", "\"jobId\":\"\"");
+    assertThat(state.incompleteWorkers()).containsExactly("a");
   }
 
   @Test

@@ -16,7 +16,9 @@ final class FailureLogTest {
   private static FailedTask failure(int number) {
     var input = new FailedTask.Input("0123abcd", "prices", "input " + number, "secret input");
     return new FailedTask(
-        "t-1-" + number, "a", 1, number, "Work", "Boom: secret", "secret stack", input, false);
+        new TaskSummary("t-1-" + number, "a", 1, number, "Work", "Boom: secret", "secret stack"),
+        input,
+        false);
   }
 
   private void receive(String history, int from, int last) {
@@ -37,7 +39,7 @@ final class FailureLogTest {
     log.pageReceived("a", new FailurePage("second", 1, List.of(failure(9))));
 
     assertThat(view().rows())
-        .extracting(FailedTask::task)
+        .extracting(each -> each.summary().task())
         .containsExactly("t-1-9", "t-1-3", "t-1-2", "t-1-1");
     assertThat(view().total()).isEqualTo(4);
     assertThat(view().gaps()).isEmpty();

@@ -2,26 +2,14 @@ package io.cusinart.core.internal.debug;
 
 import static java.util.Objects.requireNonNullElse;
 
-import org.jspecify.annotations.Nullable;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /**
  * A failure as a worker lists it. Immutable.
  *
- * @param epochMillis the time of the failure on the worker's clock
- * @param failure the exception's class and message
- * @param stack the exception's stack trace, or empty
  * @param unreplayable whether the worker has kept only this description
  */
-public record FailedTask(
-    String task,
-    String node,
-    int attempt,
-    long epochMillis,
-    String computation,
-    String failure,
-    String stack,
-    Input input,
-    boolean unreplayable) {
+public record FailedTask(@JsonUnwrapped TaskSummary summary, Input input, boolean unreplayable) {
 
   /**
    * The input that has failed. Each text is empty if it is unknown.
@@ -32,35 +20,13 @@ public record FailedTask(
   public record Input(String jobId, String job, String name, String text) {}
 
   /** Accepts the reply of a worker of the previous release, which has no input. */
-  public FailedTask(
-      String task,
-      String node,
-      int attempt,
-      long epochMillis,
-      String computation,
-      String failure,
-      String stack,
-      @Nullable Input input,
-      boolean unreplayable) {
-    this.task = task;
-    this.node = node;
-    this.attempt = attempt;
-    this.epochMillis = epochMillis;
-    this.computation = computation;
-    this.failure = failure;
-    this.stack = stack;
-    this.input = requireNonNullElse(input, new Input("", "", "", ""));
-    this.unreplayable = unreplayable;
-  }
-
-  /** Returns the part that a task file contains. */
-  TaskSummary summary() {
-    return new TaskSummary(task, node, attempt, epochMillis, computation, failure, stack);
+  public FailedTask {
+    input = requireNonNullElse(input, new Input("", "", "", ""));
   }
 
   /** Returns this failure with at most these characters of its message and of its stack trace. */
   public FailedTask shorten(int failureChars, int stackChars) {
-    return with(cut(failure, failureChars), cut(stack, stackChars), input);
+    return with(cut(summary.failure(), failureChars), cut(summary.stack(), stackChars), input);
   }
 
   private static String cut(String text, int chars) {
@@ -73,19 +39,21 @@ public record FailedTask(
   /** Returns this failure without the message, the stack trace and the text of the input. */
   public FailedTask withoutUserData() {
     return with(
-        failure.split(":", 2)[0], "", new Input(input.jobId(), input.job(), input.name(), ""));
+        summary.failure().split(":", 2)[0],
+        "",
+        new Input(input.jobId(), input.job(), input.name(), ""));
   }
 
-  private FailedTask with(String newFailure, String newStack, Input newInput) {
-    return new FailedTask(
-        task,
-        node,
-        attempt,
-        epochMillis,
-        computation,
-        newFailure,
-        newStack,
-        newInput,
-        unreplayable);
+  private FailedTask with(String failure, String stack, Input newInput) {
+    var shown =
+        new TaskSummary(
+            summary.task(),
+            summary.node(),
+            summary.attempt(),
+            summary.epochMillis(),
+            summary.computation(),
+            failure,
+            stack);
+    return new FailedTask(shown, newInput, unreplayable);
   }
 }

@@ -126,13 +126,14 @@ public final class TaskRecorder {
                 new FailedTask.Input(it.jobId(), it.describeJob(), it.describeInput(), inputText))
             .orElseGet(() -> new FailedTask.Input("", "", "", inputText));
     return new FailedTask(
-        task.id().toString(),
-        node,
-        key.number(),
-        System.currentTimeMillis(),
-        HealthIssue.oneLine(task.name(), MAX_NAME_CHARS),
-        failure,
-        stack,
+        new TaskSummary(
+            task.id().toString(),
+            node,
+            key.number(),
+            System.currentTimeMillis(),
+            HealthIssue.oneLine(task.name(), MAX_NAME_CHARS),
+            failure,
+            stack),
         input,
         task.computation() == null);
   }
@@ -171,10 +172,11 @@ public final class TaskRecorder {
 
   private static long sizeOf(Entry entry) {
     TaskRecording recording = entry.recording();
+    TaskSummary summary = entry.failure().summary();
     return OVERHEAD_BYTES
         + (recording == null ? 0 : (long) recording.computation().length + recording.input().length)
         + (long) ENTRY_BYTES * sharedOf(entry).size()
-        + 2L * (entry.failure().failure().length() + entry.failure().stack().length());
+        + 2L * (summary.failure().length() + summary.stack().length());
   }
 
   /** Returns the recording of a running task without keeping it; empty if it cannot be replayed. */

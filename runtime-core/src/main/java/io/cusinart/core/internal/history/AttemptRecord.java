@@ -16,13 +16,12 @@ import java.util.zip.CRC32;
 record AttemptRecord(
     AttemptKey key,
     int elements,
-    String computation,
+    TimelinePage.Code code,
     long startNanos,
     long endNanos,
     TimelinePage.State state,
     Optional<RunningAttempt.Failure> failure,
-    NotableInput input,
-    TimelinePage.Code code) {
+    NotableInput input) {
 
   private static final int MAX_NAME_CHARS = 200;
 
@@ -41,25 +40,25 @@ record AttemptRecord(
     return new AttemptRecord(
         attempt.request().key(),
         attempt.request().count(),
-        nameOf(attempt),
+        codeOf(attempt),
         attempt.startedNanos(),
         nowNanos,
         state,
         attempt.firstFailure(),
         state == TimelinePage.State.RUNNING
             ? NotableInput.ofRunning(attempt)
-            : NotableInput.ofEnded(attempt, nowNanos),
-        codeOf(attempt.request()));
+            : NotableInput.ofEnded(attempt, nowNanos));
   }
 
-  private static TimelinePage.Code codeOf(Request.RunTask request) {
+  private static TimelinePage.Code codeOf(RunningAttempt attempt) {
+    Request.RunTask request = attempt.request();
     Payload computation = request.computation();
     var checksum = new CRC32();
     if (computation.size() <= MAX_CHECKED_BYTES) {
       checksum.update(computation.array(), computation.offset(), computation.size());
     }
     return new TimelinePage.Code(
-        checksum.getValue(), ActorHeader.isIn(request.originOrNone().headers()));
+        nameOf(attempt), checksum.getValue(), ActorHeader.isIn(request.originOrNone().headers()));
   }
 
   static String nameOf(RunningAttempt attempt) {
@@ -77,12 +76,11 @@ record AttemptRecord(
         key.task().toString(),
         key.number(),
         elements,
-        computation,
+        code,
         Math.max(0, nowNanos - startNanos) / 1_000,
         Math.max(0, endNanos - startNanos) / 1_000,
         state,
-        failure.map(AttemptRecord::describe).orElse(null),
-        code);
+        failure.map(AttemptRecord::describe).orElse(null));
   }
 
   private static TimelinePage.Failure describe(RunningAttempt.Failure failure) {

@@ -1,5 +1,6 @@
 package io.cusinart.core.internal.history;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -50,18 +51,16 @@ public record TimelinePage(
    * @param ageMicros the time since the attempt started
    * @param ranMicros its duration so far
    * @param failure the first exception; null if there was none
-   * @param code null from a worker of the previous release
    */
   public record Span(
       String task,
       int attempt,
       int elements,
-      String computation,
+      @JsonUnwrapped Code code,
       long ageMicros,
       long ranMicros,
       State state,
-      @Nullable Failure failure,
-      @Nullable Code code) {
+      @Nullable Failure failure) {
 
     /** Returns the text that identifies this attempt in a page. */
     public String key() {
@@ -70,12 +69,13 @@ public record TimelinePage(
   }
 
   /**
-   * The computation of an attempt, beyond its name, which all lambdas of a class share.
+   * The computation of an attempt. A worker of the previous release sends only its name.
    *
+   * @param computation its name, which all lambdas of a class share
    * @param checksum that of the encoded computation with its captured values; 0 for a large one
    * @param ofActor whether the attempt creates or calls an actor
    */
-  public record Code(long checksum, boolean ofActor) {}
+  public record Code(String computation, long checksum, boolean ofActor) {}
 
   /**
    * An exception, without its message, which may contain users' data.

@@ -59,7 +59,7 @@ final class TaskRecorderTest {
     assertThat(recorder.latest(100))
         .hasSize(7)
         .first()
-        .extracting(FailedTask::task)
+        .extracting(each -> each.summary().task())
         .isEqualTo(new TaskId(1, 99).toString());
   }
 
@@ -72,7 +72,7 @@ final class TaskRecorderTest {
     assertThat(first.last()).isEqualTo(100);
     assertThat(first.failures()).hasSize(7);
     assertThat(recorder.page(new FailurePage.Query(first.history(), 100, null)).failures())
-        .extracting(FailedTask::task)
+        .extracting(each -> each.summary().task())
         .containsExactly(later.toString());
   }
 

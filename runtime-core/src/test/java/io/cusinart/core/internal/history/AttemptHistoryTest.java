@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class AttemptHistoryTest {
-  private static final TimelinePage.Code CODE = new TimelinePage.Code(7, false);
+  private static final TimelinePage.Code CODE = new TimelinePage.Code("Work", 7, false);
   private static final long SECOND = 1_000_000_000;
   private static final Cursor START = new Cursor(null, 0);
 
@@ -22,13 +22,12 @@ final class AttemptHistoryTest {
         new AttemptRecord(
             new AttemptKey(new TaskId(1, sequence), 1, 2),
             1,
-            "Work",
+            CODE,
             1_000,
             4_000,
             TimelinePage.State.COMPLETED,
             Optional.empty(),
-            new NotableInput(new TaskId(1, sequence), Optional.empty(), 3_000),
-            CODE));
+            new NotableInput(new TaskId(1, sequence), Optional.empty(), 3_000)));
   }
 
   private TimelinePage page(Cursor cursor, long nowNanos) {
@@ -72,8 +71,7 @@ final class AttemptHistoryTest {
     assertThat(first.completeMicros()).isEqualTo(Long.MAX_VALUE);
     assertThat(first.ended())
         .containsExactly(
-            new TimelinePage.Span(
-                "t-1-1", 1, 1, "Work", 9, 3, TimelinePage.State.COMPLETED, null, CODE));
+            new TimelinePage.Span("t-1-1", 1, 1, CODE, 9, 3, TimelinePage.State.COMPLETED, null));
     assertThat(second.ended())
         .extracting(TimelinePage.Span::task)
         .containsExactly("t-1-2", "t-1-3");
