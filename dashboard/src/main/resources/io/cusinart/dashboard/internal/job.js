@@ -11,9 +11,9 @@ function unlisted({ job, failures }) {
   if (failures.length >= MAX_ROWS) {
     return warning(`The list is incomplete: it has the latest ${count(failures.length)} failures.`);
   }
-  return missing <= 0 ? null : warning(`The list is incomplete: no worker has a record for ${count(missing)} of the failed inputs. ` +
+  return missing <= 0 ? null : warning(`The list is incomplete: it lacks ${count(missing)} of the failed inputs. ` +
     "Such an input was cancelled, rejected or lost, or has timed out before it started; or its worker has restarted, " +
-    "or has dropped it for later failures; or its program has an earlier release.");
+    "or has dropped it for later failures; or its program or worker has an earlier release.");
 }
 
 function progress({ state, name, inputs, submitter }) {
@@ -33,7 +33,7 @@ export function describeJob(details) {
     element("div", { id: "job-failures", class: "scroll" },
       unlisted(details),
       mayDebug || failures.length === 0 ? null : note(DEBUG_ONLY),
-      failureTable(failures, false, "No worker has recorded one.")),
+      failureTable(failures, false, "No worker lists one for this job.")),
     heading("Slowest inputs"),
     element("div", { id: "job-slowest", class: "scroll" }, limitedTable([
       ["Input", (each) => each.input, "text"],
