@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.cusinart.core.internal.history.InputTime;
+import io.cusinart.core.internal.history.TimelinePage;
 import io.cusinart.dashboard.internal.ChromeTrace.Event;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class ChromeTraceTest {
   private static Bar bar(String node, long start, double millis, @Nullable InputTime input) {
-    var work = new Bar.Work("t-1-1", 1, 3, "Work");
+    var work = new Bar.Work("t-1-1", 1, 3, new TimelinePage.Code("Work", 0, false));
     return new Bar(node, work, start, millis, "completed", null, null, input);
   }
 
@@ -24,7 +25,8 @@ final class ChromeTraceTest {
                     bar("node-10", 5, 0, null),
                     bar("node-2", 11, 1, null),
                     bar("node-2", 1, 10, slowest),
-                    bar("node-2", 10, 2.5, null)))
+                    bar("node-2", 10, 2.5, null)),
+                List.of("node-10"))
             .traceEvents();
 
     assertThat(events)
@@ -37,6 +39,7 @@ final class ChromeTraceTest {
             tuple("M", "process_name", 2, 0, 0L, 0L),
             tuple("X", "Work", 2, 1, 5_000L, 1L));
     assertThat(events.get(0).args()).containsEntry("name", "node-2");
+    assertThat(events.get(4).args()).containsEntry("name", "node-10 (a sample of its attempts)");
     assertThat(events.get(1).args())
         .containsEntry("input", "input 1")
         .containsEntry("inputTask", "t-1-2")

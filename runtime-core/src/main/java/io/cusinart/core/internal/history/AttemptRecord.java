@@ -1,10 +1,13 @@
 package io.cusinart.core.internal.history;
 
 import io.cusinart.core.execution.RunningAttempt;
-import io.cusinart.core.internal.debug.TaskRecorder;
+import io.cusinart.core.internal.context.ActorHeader;
 import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Request;
+import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.HealthIssue;
 import java.util.Optional;
+import java.util.zip.CRC32;
 
 /**
  * An attempt as the history keeps it. Immutable. It refers to no class or value of the user, so it
@@ -13,7 +16,7 @@ import java.util.Optional;
 record AttemptRecord(
     AttemptKey key,
     int elements,
-    String computation,
+    TimelinePage.Code code,
     long startNanos,
     long endNanos,
     TimelinePage.State state,
@@ -22,11 +25,14 @@ record AttemptRecord(
 
   private static final int MAX_NAME_CHARS = 200;
 
+  /** Larger computations contain data, and their checksum would take time. */
+  private static final int MAX_CHECKED_BYTES = 1_024;
+
   private static final ClassValue<String> NAMES =
       new ClassValue<>() {
         @Override
         protected String computeValue(Class<?> type) {
-          return HealthIssue.oneLine(TaskRecorder.nameOf(type), MAX_NAME_CHARS);
+          return HealthIssue.oneLine(RunningAttempt.nameOf(type), MAX_NAME_CHARS);
         }
       };
 
@@ -34,7 +40,7 @@ record AttemptRecord(
     return new AttemptRecord(
         attempt.request().key(),
         attempt.request().count(),
-        nameOf(attempt),
+        codeOf(attempt),
         attempt.startedNanos(),
         nowNanos,
         state,
@@ -42,6 +48,17 @@ record AttemptRecord(
         state == TimelinePage.State.RUNNING
             ? NotableInput.ofRunning(attempt)
             : NotableInput.ofEnded(attempt, nowNanos));
+  }
+
+  private static TimelinePage.Code codeOf(RunningAttempt attempt) {
+    Request.RunTask request = attempt.request();
+    Payload computation = request.computation();
+    var checksum = new CRC32();
+    if (computation.size() <= MAX_CHECKED_BYTES) {
+      checksum.update(computation.array(), computation.offset(), computation.size());
+    }
+    return new TimelinePage.Code(
+        nameOf(attempt), checksum.getValue(), ActorHeader.isIn(request.originOrNone().headers()));
   }
 
   static String nameOf(RunningAttempt attempt) {
@@ -59,7 +76,7 @@ record AttemptRecord(
         key.task().toString(),
         key.number(),
         elements,
-        computation,
+        code,
         Math.max(0, nowNanos - startNanos) / 1_000,
         Math.max(0, endNanos - startNanos) / 1_000,
         state,

@@ -1,5 +1,6 @@
 package io.cusinart.core.internal.history;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param running attempts that have started and not ended
  * @param inputs by {@link Span#key}, the input that runs now or has taken longest, for the attempts
  *     of batches and of jobs
+ * @param completeMicros the time since an attempt was last left out; 0 from a worker of the
+ *     previous release
  */
 public record TimelinePage(
     String history,
@@ -24,7 +27,8 @@ public record TimelinePage(
     boolean sampled,
     List<Span> ended,
     List<Span> running,
-    Map<String, InputTime> inputs) {
+    Map<String, InputTime> inputs,
+    long completeMicros) {
 
   /** The state of an attempt on its worker. */
   public enum State {
@@ -52,7 +56,7 @@ public record TimelinePage(
       String task,
       int attempt,
       int elements,
-      String computation,
+      @JsonUnwrapped Code code,
       long ageMicros,
       long ranMicros,
       State state,
@@ -63,6 +67,15 @@ public record TimelinePage(
       return task + "/" + attempt;
     }
   }
+
+  /**
+   * The computation of an attempt. A worker of the previous release sends only its name.
+   *
+   * @param computation its name, which all lambdas of a class share
+   * @param checksum that of the encoded computation with its captured values; 0 for a large one
+   * @param ofActor whether the attempt creates or calls an actor
+   */
+  public record Code(String computation, long checksum, boolean ofActor) {}
 
   /**
    * An exception, without its message, which may contain users' data.
@@ -79,7 +92,7 @@ public record TimelinePage(
     inputs = Map.copyOf(inputs);
   }
 
-  /** Creates a page without inputs. */
+  /** Creates a page without inputs, of a worker that has left out no attempt. */
   public TimelinePage(
       String history,
       long last,
@@ -87,6 +100,6 @@ public record TimelinePage(
       boolean sampled,
       List<Span> ended,
       List<Span> running) {
-    this(history, last, completed, sampled, ended, running, Map.of());
+    this(history, last, completed, sampled, ended, running, Map.of(), Long.MAX_VALUE);
   }
 }
