@@ -1,8 +1,6 @@
 package io.cusinart.cli.admin;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,10 +9,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
-import one.convert.Arguments;
-import one.convert.CallStack;
-import one.convert.FlameGraph;
-import one.convert.Frame;
 
 /** Where the time of the workers has gone. Stacks begin with their innermost frame. */
 final class HotspotReport {
@@ -56,7 +50,7 @@ final class HotspotReport {
 
   private final List<Node> nodes = new ArrayList<>();
   private final Map<String, Long> nanosByPlace = new HashMap<>();
-  private final FlameGraph graph = new FlameGraph(new Arguments("--title", "cusinart hotspots"));
+  private final FlameGraphPage graph = new FlameGraphPage();
 
   void addNode(Node node) {
     nodes.add(node);
@@ -65,13 +59,7 @@ final class HotspotReport {
   /** Adds the processor time of a stack, which is empty if no sample tells where it was used. */
   void addSamples(List<StackTraceElement> stack, long nanos) {
     nanosByPlace.merge(HotspotPlaces.of(stack), nanos, Long::sum);
-    var calls = new CallStack();
-    for (StackTraceElement frame : stack.reversed()) {
-      // The library puts names into a script, and escapes only quotes.
-      String name = frame.getClassName() + "." + frame.getMethodName();
-      calls.push(name.replaceAll("[/!\\p{Cntrl}]", "?"), Frame.TYPE_JIT_COMPILED);
-    }
-    graph.addSample(calls, Math.round(nanos / 1e6));
+    graph.add(stack, Math.round(nanos / 1e6));
   }
 
   /** Returns the text for the terminal. */
@@ -149,8 +137,6 @@ final class HotspotReport {
 
   /** Writes a page that needs no other file. */
   void writeFlameGraph(Path file) throws IOException {
-    try (OutputStream page = Files.newOutputStream(file)) {
-      graph.dump(page);
-    }
+    graph.write(file);
   }
 }
