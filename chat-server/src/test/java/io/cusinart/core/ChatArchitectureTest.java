@@ -39,7 +39,7 @@ final class ChatArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             "io.cusinart.core.transport..",
-            "io.cusinart.core.security..",
+            "io.cusinart.core.transport.security..",
             "io.cusinart.core.serialization..",
             "io.cusinart.core.operator..",
             "io.cusinart.core.peers..",

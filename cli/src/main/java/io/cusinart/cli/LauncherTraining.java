@@ -4,7 +4,7 @@ import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.cli.terminal.NodeUpLine;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.cli.up.NodeProcessCommands;
-import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.code.CodeSettings;
 import io.cusinart.samples.primes.CountPrimes;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;

@@ -10,7 +10,7 @@ import io.cusinart.cli.up.LocalClusterSupervisor;
 import io.cusinart.cli.up.NodeProcessCommands;
 import io.cusinart.cli.up.SupervisorEvent;
 import io.cusinart.core.configuration.SettingsFile;
-import io.cusinart.core.internal.monitoring.NodeVersion;
+import io.cusinart.core.membership.monitoring.NodeVersion;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessGroup;

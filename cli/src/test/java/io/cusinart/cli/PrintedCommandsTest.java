@@ -3,7 +3,7 @@ package io.cusinart.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.internal.text.ShellWords;
+import io.cusinart.core.support.text.ShellWords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

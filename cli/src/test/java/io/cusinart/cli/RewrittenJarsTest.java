@@ -39,7 +39,7 @@ final class RewrittenJarsTest {
 
   RewrittenJarsTest() throws ReflectiveOperationException {
     rewrite =
-        Class.forName("io.cusinart.core.internal.code.CallSiteRewriter")
+        Class.forName("io.cusinart.core.code.CallSiteRewriter")
             .getDeclaredMethod("rewrite", byte[].class);
     rewrite.setAccessible(true);
   }

@@ -16,7 +16,7 @@ import io.cusinart.api.state.ORSet;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.Cusinart;
-import io.cusinart.core.internal.context.StateSession;
+import io.cusinart.core.protocol.context.StateSession;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.ObjectStores;
 import io.cusinart.kvs.KvsClient;

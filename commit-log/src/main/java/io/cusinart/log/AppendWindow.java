@@ -3,7 +3,7 @@ package io.cusinart.log;
 import io.cusinart.api.Stages;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
-import io.cusinart.core.security.RateLimitedLog;
+import io.cusinart.core.transport.security.RateLimitedLog;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.cusinart.log.internal.proto.StateProto.Operation;

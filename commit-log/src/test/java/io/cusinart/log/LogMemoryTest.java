@@ -2,7 +2,7 @@ package io.cusinart.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.internal.memory.Allowance;
+import io.cusinart.core.node.memory.Allowance;
 import io.cusinart.log.internal.machine.LogStateMachine;
 import io.cusinart.log.internal.proto.StateProto.Operation;
 import io.cusinart.log.internal.proto.StateProto.Operations;

@@ -99,7 +99,7 @@ final class StateArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             "io.cusinart.core.transport",
-            "io.cusinart.core.security",
+            "io.cusinart.core.transport.security",
             "io.cusinart.core.serialization",
             "io.cusinart.core.operator")
         .check(Code.MAIN);

@@ -6,7 +6,7 @@ import io.cusinart.api.state.StateKind;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.Cusinart;
-import io.cusinart.core.internal.schemas.SchemaRegistry;
+import io.cusinart.core.serialization.schemas.SchemaRegistry;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.internal.handles.HandleFactory;
 import io.cusinart.state.internal.handles.StateKindCodes;

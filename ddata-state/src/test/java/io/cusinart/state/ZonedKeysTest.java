@@ -3,7 +3,7 @@ package io.cusinart.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.Cusinart;
-import io.cusinart.core.internal.schemas.EvolvingCodec;
+import io.cusinart.core.serialization.schemas.EvolvingCodec;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.internal.handles.ElementKey;
 import io.cusinart.state.internal.handles.SchemaStore;

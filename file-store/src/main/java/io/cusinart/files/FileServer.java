@@ -3,12 +3,12 @@ package io.cusinart.files;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.TemporaryDirectory;
-import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.internal.names.CheckpointStore;
 import io.cusinart.core.membership.Release14;
+import io.cusinart.core.node.memory.NodeMemory;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
 import io.cusinart.files.internal.chunks.ChunkFiles;
 import io.cusinart.files.internal.chunks.LogReserve;
 import io.cusinart.files.internal.chunks.StorageReport;

@@ -1,7 +1,7 @@
 package io.cusinart.files;
 
 import io.cusinart.core.Cusinart;
-import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
 import io.cusinart.files.internal.copy.CopyProgress;
 import io.cusinart.files.internal.copy.CopyProgress.Counts;
 import io.cusinart.files.internal.copy.Downloads;

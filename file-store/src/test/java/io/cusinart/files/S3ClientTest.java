@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

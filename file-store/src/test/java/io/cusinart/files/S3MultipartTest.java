@@ -5,7 +5,7 @@ import static io.cusinart.files.FilesCluster.assertError;
 import static io.cusinart.files.FilesCluster.randomBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

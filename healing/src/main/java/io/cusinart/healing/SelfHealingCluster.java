@@ -2,13 +2,13 @@ package io.cusinart.healing;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.admin.VerbTable;
 import io.cusinart.core.console.AtomicSettings;
 import io.cusinart.core.console.LiveSetting;
 import io.cusinart.core.console.RecordConfigurator;
 import io.cusinart.core.health.HealthReports;
-import io.cusinart.core.internal.admin.VerbTable;
-import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.node.NodeControl;
+import io.cusinart.core.operator.debug.CommandJson;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;

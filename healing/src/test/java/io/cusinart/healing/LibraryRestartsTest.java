@@ -3,8 +3,8 @@ package io.cusinart.healing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.TestSeed;
-import io.cusinart.core.internal.restarts.RestartService;
-import io.cusinart.core.internal.restarts.SupervisedProcess.Automation;
+import io.cusinart.core.node.restarts.RestartService;
+import io.cusinart.core.node.restarts.SupervisedProcess.Automation;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.healing.RestartingCluster.Worker;
 import java.util.List;

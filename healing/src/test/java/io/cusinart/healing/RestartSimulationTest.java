@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.core.TestSeed;
-import io.cusinart.core.internal.restarts.RestartStatus;
-import io.cusinart.core.internal.restarts.SupervisedProcess.Automation;
+import io.cusinart.core.node.restarts.RestartStatus;
+import io.cusinart.core.node.restarts.SupervisedProcess.Automation;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.healing.RestartingCluster.Worker;
 import java.time.Duration;

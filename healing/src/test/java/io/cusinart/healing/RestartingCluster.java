@@ -1,12 +1,12 @@
 package io.cusinart.healing;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.internal.restarts.RestartGuard;
-import io.cusinart.core.internal.restarts.RestartService;
-import io.cusinart.core.internal.restarts.RestartStatus;
-import io.cusinart.core.internal.restarts.RestartableWorker;
-import io.cusinart.core.internal.restarts.SupervisedProcess;
+import io.cusinart.core.node.restarts.RestartGuard;
+import io.cusinart.core.node.restarts.RestartService;
+import io.cusinart.core.node.restarts.RestartStatus;
+import io.cusinart.core.node.restarts.RestartableWorker;
+import io.cusinart.core.node.restarts.SupervisedProcess;
+import io.cusinart.core.operator.debug.CommandJson;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.testkit.services.SimulatedNode;

@@ -1,8 +1,8 @@
 package io.cusinart.http;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.security.PeerIdentity;
-import io.cusinart.core.security.Role;
+import io.cusinart.core.transport.security.PeerIdentity;
+import io.cusinart.core.transport.security.Role;
 import io.vertx.core.http.HttpConnection;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.cusinart.http;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.transport.security.TlsIdentity;
 import io.cusinart.http.internal.ClientPort;
 import io.cusinart.http.internal.HttpClients;
 import io.vertx.core.Future;
@@ -55,7 +55,8 @@ public final class HttpEndpoint implements AutoCloseable {
   public enum Clients {
     /**
      * Each client presents a certificate of the cluster's authority, see {@link HttpCaller}.
-     * Without TLS, it runs under one of the {@link io.cusinart.core.security.AllowedAccounts}.
+     * Without TLS, it runs under one of the {@link
+     * io.cusinart.core.transport.security.AllowedAccounts}.
      */
     CERTIFICATE,
     /** The service authenticates each request itself. */

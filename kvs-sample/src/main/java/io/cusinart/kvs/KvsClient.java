@@ -1,8 +1,8 @@
 package io.cusinart.kvs;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.client.ClientSettings;
-import io.cusinart.core.internal.client.ClusterFinder;
+import io.cusinart.core.joining.client.ClientSettings;
+import io.cusinart.core.joining.client.ClusterFinder;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.node.NodeHooks;
 import io.cusinart.core.node.RunningNode;

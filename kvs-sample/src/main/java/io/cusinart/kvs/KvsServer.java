@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.memory.Allowance;
+import io.cusinart.core.node.memory.Allowance;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;

@@ -1,6 +1,6 @@
 package io.cusinart.kvs;
 
-import io.cusinart.core.internal.memory.Allowance;
+import io.cusinart.core.node.memory.Allowance;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Registration;
 import io.cusinart.kvs.store.StoreStateMachine;

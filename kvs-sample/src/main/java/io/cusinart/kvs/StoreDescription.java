@@ -1,15 +1,15 @@
 package io.cusinart.kvs;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.memory.Allowance;
-import io.cusinart.core.internal.memory.NodeMemory;
-import io.cusinart.core.internal.plugins.ServiceLookup;
-import io.cusinart.core.internal.retries.Polling;
+import io.cusinart.core.node.memory.Allowance;
+import io.cusinart.core.node.memory.NodeMemory;
+import io.cusinart.core.plugins.ServiceLookup;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.RecordCodec;
 import io.cusinart.core.services.Registration;
+import io.cusinart.core.support.retries.Polling;
 import io.cusinart.kvs.store.StoreBatch;
 import java.time.Duration;
 import java.util.Optional;

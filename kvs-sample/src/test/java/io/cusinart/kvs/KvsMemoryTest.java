@@ -3,9 +3,9 @@ package io.cusinart.kvs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cusinart.core.internal.memory.MemoryMonitor;
-import io.cusinart.core.internal.memory.MemoryReport;
-import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.node.memory.MemoryMonitor;
+import io.cusinart.core.node.memory.MemoryReport;
+import io.cusinart.core.node.memory.NodeMemory;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MemoryBudget;

@@ -13,9 +13,9 @@ import io.cusinart.core.health.LoadReport;
 import io.cusinart.mutant.LeaksPekko;
 import io.cusinart.mutant.api.SeesTheCore;
 import io.cusinart.mutant.node.UsesSettings;
-import io.cusinart.mutant.scheduling.Impure;
-import io.cusinart.mutant.scheduling.UsesMembership;
 import io.cusinart.mutant.settings.UsesNode;
+import io.cusinart.mutant.submission.scheduling.Impure;
+import io.cusinart.mutant.submission.scheduling.UsesMembership;
 import io.cusinart.mutant.transport.UsesActors;
 import java.util.Arrays;
 import java.util.regex.Pattern;
@@ -50,10 +50,10 @@ final class ArchitectureTest {
     return classes()
         .that()
         .resideInAnyPackage(
-            root + ".scheduling",
-            root + ".internal.placement",
+            root + ".submission.scheduling",
+            root + ".submission.placement",
             root + ".balancing",
-            root + ".task",
+            root + ".submission.task",
             root + ".settings")
         .and()
         .haveNameNotMatching(
@@ -68,17 +68,20 @@ final class ArchitectureTest {
     return classes()
         .that()
         .resideInAnyPackage(
-            root + ".scheduling", root + ".internal.placement", root + ".balancing", root + ".task")
+            root + ".submission.scheduling",
+            root + ".submission.placement",
+            root + ".balancing",
+            root + ".submission.task")
         .should()
         .onlyDependOnClassesThat(
             com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage(
                     "java..",
                     "org.jspecify..",
                     API,
-                    root + ".scheduling",
-                    root + ".internal.placement",
+                    root + ".submission.scheduling",
+                    root + ".submission.placement",
                     root + ".balancing",
-                    root + ".task",
+                    root + ".submission.task",
                     root + ".settings")
                 .or(
                     com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo(
@@ -102,7 +105,7 @@ final class ArchitectureTest {
             "com.github.luben..",
             API,
             root + ".settings",
-            root + ".security",
+            root + ".transport.security",
             root + ".services",
             root + ".transport");
   }
@@ -159,8 +162,8 @@ final class ArchitectureTest {
     classes()
         .that()
         .haveNameMatching(
-            "io\\.cusinart\\.core\\.(health\\.(NodeHealth|HealthRules|CheckState)|probes\\.HealthPages"
-                + "|internal\\.monitoring\\.(SwimDetector|MonitoredMember|MonitoringRing|LocalHealth)"
+            "io\\.cusinart\\.core\\.(health\\.(NodeHealth|HealthRules|CheckState)|operator\\.probes\\.HealthPages"
+                + "|membership\\.monitoring\\.(SwimDetector|MonitoredMember|MonitoringRing|LocalHealth)"
                 + "|events\\.(MembershipDiff|HealthIssueDiff)|membership\\.(MemberRoles|ProtocolPolicy|Release14)|execution\\.(TaskQueue|NestedQueue|TaskSlots|MemoryLedger|PoolAdmission|PredictionAccuracy"
                 + "|ProgramQueues|ThreadShares|StuckLimit|PoolGrowth|CpuSamples)"
                 + "|serialization\\.ClassPolicy)(\\$.*)?")
@@ -216,7 +219,7 @@ final class ArchitectureTest {
     repeatable(CORE + ".submission").check(Code.MAIN);
     impureClasses()
         .filter(each -> each.getSimpleName().matches("(Reads|Draws).*"))
-        .forEach(each -> Code.assertFires(repeatable(MUTANT + ".scheduling"), each));
+        .forEach(each -> Code.assertFires(repeatable(MUTANT + ".submission.scheduling"), each));
   }
 
   @Test

@@ -6,7 +6,7 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.cusinart.core.internal.retries.Polling;
+import io.cusinart.core.support.retries.Polling;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.cusinart.core.internal.code.BuildServer;
+import io.cusinart.core.code.BuildServer;
 import io.cusinart.core.node.Extensions;
-import io.cusinart.core.security.TestAuthority;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.transport.security.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ final class BuildComparisonTest {
   @RegisterExtension final LogRecorder log = new LogRecorder(BuildServer.class.getName());
 
   @RegisterExtension
-  final LogRecorder workerLog = new LogRecorder("io.cusinart.core.internal.code.PeerBuilds");
+  final LogRecorder workerLog = new LogRecorder("io.cusinart.core.code.PeerBuilds");
 
   private static Cusinart startWorker(TestBuild build, NodeSettings settings, Extensions extensions)
       throws Exception {

@@ -53,8 +53,7 @@ final class CapturedObjectsTest {
   private static Cusinart client;
 
   @RegisterExtension
-  final LogRecorder warnings =
-      new LogRecorder("io.cusinart.core.internal.programs.ReceivedWarnings");
+  final LogRecorder warnings = new LogRecorder("io.cusinart.core.node.programs.ReceivedWarnings");
 
   private final ExecutionEngine engine = client.engine();
 

@@ -1,9 +1,9 @@
 package io.cusinart.core;
 
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.operator.debug.ReplayCommands;
 import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 

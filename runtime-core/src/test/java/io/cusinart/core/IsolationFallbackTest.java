@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Isolated tasks on workers without child JVMs. {@code IsolationIT} covers the others. */
 @Tag("cluster")
 final class IsolationFallbackTest {
-  @RegisterExtension final LogRecorder log = new LogRecorder("io.cusinart.core.internal.programs");
+  @RegisterExtension final LogRecorder log = new LogRecorder("io.cusinart.core.node.programs");
 
   @Test
   void aWorkerWithoutChildrenRunsTheTasksItselfAndWarnsOnce() {

@@ -13,7 +13,7 @@ import io.cusinart.api.SharedResult;
 import io.cusinart.api.Stages;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.debug.TaskRecording;
+import io.cusinart.core.operator.debug.TaskRecording;
 import io.cusinart.core.shared.SharedValues;
 import java.io.IOException;
 import java.nio.file.Files;

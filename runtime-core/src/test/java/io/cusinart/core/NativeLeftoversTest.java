@@ -3,8 +3,8 @@ package io.cusinart.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cusinart.core.internal.code.BuildRemains;
-import io.cusinart.core.internal.programs.WorkerSupport;
+import io.cusinart.core.code.BuildRemains;
+import io.cusinart.core.node.programs.WorkerSupport;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Path;

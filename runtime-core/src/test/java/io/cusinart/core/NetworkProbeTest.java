@@ -2,8 +2,8 @@ package io.cusinart.core;
 
 import static org.awaitility.Awaitility.await;
 
-import io.cusinart.core.internal.seeds.AddressProbe;
-import io.cusinart.core.internal.seeds.AddressProbe.Answer;
+import io.cusinart.core.membership.seeds.AddressProbe;
+import io.cusinart.core.membership.seeds.AddressProbe.Answer;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.cusinart.api.Parts;
 import io.cusinart.api.SharedResult;
 import io.cusinart.core.internal.blocks.BlockService;
-import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.node.memory.NodeMemory;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;

@@ -43,8 +43,7 @@ final class SharedWorkerTest {
   @AutoClose private final Cusinart program = Cusinart.connect(WORKER.self().address());
 
   @RegisterExtension
-  final LogRecorder warnings =
-      new LogRecorder("io.cusinart.core.internal.programs.ReceivedWarnings");
+  final LogRecorder warnings = new LogRecorder("io.cusinart.core.node.programs.ReceivedWarnings");
 
   /** Holds its thread, without making the pool grow, until a {@link Server} ends it. */
   record Calls(int port) implements DistributedComputation<Integer, Integer> {

@@ -11,10 +11,10 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskHandle;
-import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.internal.debug.ReplayCommands;
-import io.cusinart.core.internal.debug.TaskSummary;
 import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.operator.debug.ReplayCommands;
+import io.cusinart.core.operator.debug.TaskSummary;
 import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +40,7 @@ final class TimeoutPlacesTest {
   private static volatile CompletableFuture<Integer> release = new CompletableFuture<>();
 
   @RegisterExtension
-  final LogRecorder log = new LogRecorder("io.cusinart.core.internal.programs.ReceivedWarnings");
+  final LogRecorder log = new LogRecorder("io.cusinart.core.node.programs.ReceivedWarnings");
 
   private final LocalCluster cluster = LocalCluster.start(1, NodeSettings.defaults());
   private final Cusinart node = cluster.nodes().getFirst();

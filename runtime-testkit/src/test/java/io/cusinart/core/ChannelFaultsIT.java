@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Outcome;
-import io.cusinart.core.task.RetryBudget;
+import io.cusinart.core.submission.task.RetryBudget;
 import io.cusinart.testkit.nodes.Repeated;
 import io.cusinart.testkit.nodes.Shared;
 import io.cusinart.testkit.process.FreePorts;

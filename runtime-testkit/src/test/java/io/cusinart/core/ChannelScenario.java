@@ -14,7 +14,7 @@ import io.cusinart.api.Target;
 import io.cusinart.core.engine.ClusterExecutionEngine;
 import io.cusinart.core.node.RunningNode;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.core.task.RetryBudget;
+import io.cusinart.core.submission.task.RetryBudget;
 import io.cusinart.testkit.nodes.Big;
 import io.cusinart.testkit.nodes.Work;
 import java.time.Duration;

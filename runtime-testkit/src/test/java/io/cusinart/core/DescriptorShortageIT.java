@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.TaskContext;
-import io.cusinart.core.internal.programs.WorkerSupport;
+import io.cusinart.core.node.programs.WorkerSupport;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.testkit.process.JavaCommand;

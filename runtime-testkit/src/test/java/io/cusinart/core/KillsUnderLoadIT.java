@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.api.Options;
 import io.cusinart.core.node.RunningNode;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.core.task.TaskStateMachine;
+import io.cusinart.core.submission.task.TaskStateMachine;
 import io.cusinart.testkit.junit.ClusterExtension;
 import java.time.Duration;
 import java.util.ArrayList;

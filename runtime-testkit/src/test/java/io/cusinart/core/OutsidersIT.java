@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Outcome;
-import io.cusinart.core.task.RetryBudget;
+import io.cusinart.core.submission.task.RetryBudget;
 import io.cusinart.testkit.certificates.NodeCertificates;
 import io.cusinart.testkit.certificates.NodeCertificates.Issued;
 import io.cusinart.testkit.nodes.WorkerMain;

@@ -2,7 +2,7 @@ package io.cusinart.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.task.RetryBudget;
+import io.cusinart.core.submission.task.RetryBudget;
 import io.cusinart.testkit.nodes.WorkerMain;
 import io.cusinart.testkit.process.JavaProcess;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cusinart.core.console.ConfigurationView;
 import io.cusinart.core.console.ConsoleClient;
-import io.cusinart.core.task.RetryBudget;
+import io.cusinart.core.submission.task.RetryBudget;
 import io.cusinart.testkit.certificates.NodeCertificates;
 import io.cusinart.testkit.nodes.WorkerMain;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.cusinart.sharding;
 
-import io.cusinart.core.internal.files.OutputFile;
+import io.cusinart.core.storage.files.OutputFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;

@@ -2,8 +2,8 @@ package io.cusinart.benchmarks.code;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.TaskContext;
-import io.cusinart.core.internal.code.BuildClassLoader;
-import io.cusinart.core.internal.programs.WorkerSupport;
+import io.cusinart.core.code.BuildClassLoader;
+import io.cusinart.core.node.programs.WorkerSupport;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.time.Duration;

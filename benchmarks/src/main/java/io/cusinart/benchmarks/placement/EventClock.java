@@ -1,6 +1,6 @@
 package io.cusinart.benchmarks.placement;
 
-import io.cusinart.core.internal.placement.SubmitterEnvironment;
+import io.cusinart.core.submission.placement.SubmitterEnvironment;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;

@@ -1,7 +1,7 @@
 package io.cusinart.benchmarks.placement;
 
-import io.cusinart.core.scheduling.CostModel;
-import io.cusinart.core.task.TaskOutcome;
+import io.cusinart.core.submission.scheduling.CostModel;
+import io.cusinart.core.submission.task.TaskOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,12 +3,12 @@ package io.cusinart.benchmarks.placement;
 import static io.cusinart.benchmarks.placement.EventClock.MILLI;
 
 import io.cusinart.api.Priority;
-import io.cusinart.core.internal.context.IsolationHeaders;
-import io.cusinart.core.internal.placement.FailureKind;
-import io.cusinart.core.internal.placement.PoolRules;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.protocol.context.IsolationHeaders;
 import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.submission.placement.FailureKind;
+import io.cusinart.core.submission.placement.PoolRules;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static io.cusinart.benchmarks.placement.EventClock.MILLI;
 import static io.cusinart.benchmarks.placement.EventClock.SECOND;
 
 import io.cusinart.benchmarks.placement.JobPlan.End;
-import io.cusinart.core.task.TaskOutcome;
+import io.cusinart.core.submission.task.TaskOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

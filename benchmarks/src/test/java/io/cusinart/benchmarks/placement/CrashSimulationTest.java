@@ -9,7 +9,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.benchmarks.placement.JobPlan.End;
 import io.cusinart.benchmarks.placement.JobPlan.Input;
 import io.cusinart.core.submission.TaskGroup;
-import io.cusinart.core.task.TaskOutcome;
+import io.cusinart.core.submission.task.TaskOutcome;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.cusinart.benchmarks.placement.JobPlan.Input;
 import io.cusinart.benchmarks.placement.WorkerPlan.Fault;
 import io.cusinart.benchmarks.placement.WorkerPlan.Kind;
 import io.cusinart.core.submission.TaskGroup;
-import io.cusinart.core.task.RetryBudget;
+import io.cusinart.core.submission.task.RetryBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,9 +4,9 @@ import static io.cusinart.benchmarks.placement.EventClock.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.cusinart.core.task.RetryBudget;
-import io.cusinart.core.task.TaskOutcome;
-import io.cusinart.core.task.TaskStateMachine;
+import io.cusinart.core.submission.task.RetryBudget;
+import io.cusinart.core.submission.task.TaskOutcome;
+import io.cusinart.core.submission.task.TaskStateMachine;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -4,8 +4,8 @@ import io.cusinart.api.Delivery;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.scheduling.NodeView;
-import io.cusinart.core.task.TaskOutcome;
+import io.cusinart.core.submission.scheduling.NodeView;
+import io.cusinart.core.submission.task.TaskOutcome;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -11,7 +11,7 @@ import io.cusinart.benchmarks.placement.JobPlan.Input;
 import io.cusinart.benchmarks.placement.WorkerPlan.Fault;
 import io.cusinart.benchmarks.placement.WorkerPlan.Kind;
 import io.cusinart.core.submission.TaskGroup;
-import io.cusinart.core.task.RetryBudget;
+import io.cusinart.core.submission.task.RetryBudget;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

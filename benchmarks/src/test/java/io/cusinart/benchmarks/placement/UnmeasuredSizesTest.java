@@ -8,7 +8,7 @@ import io.cusinart.api.Options;
 import io.cusinart.benchmarks.placement.JobPlan.End;
 import io.cusinart.benchmarks.placement.JobPlan.Input;
 import io.cusinart.core.serialization.Payload;
-import io.cusinart.core.task.TaskOutcome;
+import io.cusinart.core.submission.task.TaskOutcome;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.cusinart.cli.admin;
 
 import io.cusinart.api.internal.ControlCharacters;
-import io.cusinart.core.internal.debug.FailedTask;
-import io.cusinart.core.internal.debug.ReplayCommands;
-import io.cusinart.core.internal.debug.TaskSummary;
-import io.cusinart.core.jobs.JobStatus;
+import io.cusinart.core.operator.debug.FailedTask;
+import io.cusinart.core.operator.debug.ReplayCommands;
+import io.cusinart.core.operator.debug.TaskSummary;
+import io.cusinart.core.submission.jobs.JobStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package io.cusinart.cli.admin;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.internal.faults.WorkerFailures;
 import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.submission.faults.WorkerFailures;
 import java.util.List;
 import java.util.Optional;
 

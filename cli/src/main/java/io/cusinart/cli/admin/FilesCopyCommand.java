@@ -7,7 +7,7 @@ import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.Cusinart;
-import io.cusinart.core.internal.files.OutputFile;
+import io.cusinart.core.storage.files.OutputFile;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.ObjectStores;
 import io.cusinart.files.internal.copy.CopyProgress;

@@ -2,7 +2,7 @@ package io.cusinart.cli.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cusinart.core.internal.exceptions.ProgramLines;
+import io.cusinart.core.serialization.exceptions.ProgramLines;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.cusinart.cli.admin;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.internal.debug.HotspotCommands;
-import io.cusinart.core.internal.debug.HotspotCommands.Children;
-import io.cusinart.core.internal.files.PrivateFiles;
+import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.operator.debug.HotspotCommands;
+import io.cusinart.core.operator.debug.HotspotCommands.Children;
+import io.cusinart.core.storage.files.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.cusinart.cli.admin;
 
-import io.cusinart.core.internal.exceptions.ProgramLines;
+import io.cusinart.core.serialization.exceptions.ProgramLines;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,8 +29,8 @@ final class HotspotPlaces {
       List.of(
           CORE + "execution.TaskExecutor#onSweep",
           CORE + "health.HealthMonitor",
-          CORE + "internal.heartbeats.",
-          CORE + "security.AccountGuard",
+          CORE + "membership.heartbeats.",
+          CORE + "transport.security.AccountGuard",
           ISOLATION + "ChildJvm#launch",
           ISOLATION + "ChildMain#reportWaits",
           ISOLATION + "HostMemory");
@@ -72,7 +72,7 @@ final class HotspotPlaces {
         "(scheduling tasks)",
         CORE + "engine.",
         CORE + "execution.",
-        CORE + "scheduling.",
+        CORE + "submission.scheduling.",
         CORE + "submission.");
 
     private final String label;

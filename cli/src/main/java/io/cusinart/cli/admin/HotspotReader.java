@@ -1,8 +1,8 @@
 package io.cusinart.cli.admin;
 
-import io.cusinart.core.internal.debug.FlightRecording;
-import io.cusinart.core.internal.debug.TaskStatesEvent;
-import io.cusinart.core.internal.debug.ThreadTimeEvent;
+import io.cusinart.core.operator.debug.FlightRecording;
+import io.cusinart.core.operator.debug.TaskStatesEvent;
+import io.cusinart.core.operator.debug.ThreadTimeEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.cusinart.cli.admin;
 
-import io.cusinart.core.internal.memory.MemoryReport;
-import io.cusinart.core.internal.memory.MemoryReport.Usage;
 import io.cusinart.core.internal.spawned.ActorCensus;
+import io.cusinart.core.node.memory.MemoryReport;
+import io.cusinart.core.node.memory.MemoryReport.Usage;
 import io.cusinart.core.operator.OperatorClient;
 import java.util.Comparator;
 import java.util.List;

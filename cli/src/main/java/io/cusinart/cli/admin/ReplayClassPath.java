@@ -2,7 +2,7 @@ package io.cusinart.cli.admin;
 
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.submit.SourceLibrary;
-import io.cusinart.core.internal.code.BuildClassLoader;
+import io.cusinart.core.code.BuildClassLoader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URLClassLoader;

@@ -1,8 +1,8 @@
 package io.cusinart.cli.admin;
 
 import io.cusinart.core.execution.TaskScopes;
-import io.cusinart.core.internal.debug.TaskSummary;
-import io.cusinart.core.internal.exceptions.ProgramLines;
+import io.cusinart.core.operator.debug.TaskSummary;
+import io.cusinart.core.serialization.exceptions.ProgramLines;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

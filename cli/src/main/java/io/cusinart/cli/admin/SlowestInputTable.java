@@ -1,7 +1,7 @@
 package io.cusinart.cli.admin;
 
-import io.cusinart.core.internal.history.InputTime;
-import io.cusinart.core.internal.history.RunTimes;
+import io.cusinart.core.operator.history.InputTime;
+import io.cusinart.core.operator.history.RunTimes;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.cusinart.cli.admin;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.remote.Endpoint;
-import io.cusinart.core.internal.context.TimedRun;
-import io.cusinart.core.internal.history.RunTimes;
-import io.cusinart.core.internal.history.TimelineCommand;
+import io.cusinart.core.operator.history.RunTimes;
+import io.cusinart.core.operator.history.TimelineCommand;
+import io.cusinart.core.protocol.context.TimedRun;
 import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.UUID;

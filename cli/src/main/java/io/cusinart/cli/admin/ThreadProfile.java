@@ -5,9 +5,9 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.summingDouble;
 import static java.util.stream.Collectors.summingLong;
 
-import io.cusinart.core.internal.debug.FlightRecording;
-import io.cusinart.core.internal.debug.TaskStatesEvent;
-import io.cusinart.core.internal.debug.ThreadTimeEvent.State;
+import io.cusinart.core.operator.debug.FlightRecording;
+import io.cusinart.core.operator.debug.TaskStatesEvent;
+import io.cusinart.core.operator.debug.ThreadTimeEvent.State;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

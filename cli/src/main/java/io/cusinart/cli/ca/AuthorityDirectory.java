@@ -2,9 +2,9 @@ package io.cusinart.cli.ca;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.ca.Certificates.Issued;
-import io.cusinart.core.datadir.DiskFailure;
-import io.cusinart.core.internal.text.ShellWords;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.storage.datadir.DiskFailure;
+import io.cusinart.core.support.text.ShellWords;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -2,9 +2,9 @@ package io.cusinart.cli.ca;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.client.ClusterProfile;
-import io.cusinart.core.security.Role;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.joining.client.ClusterProfile;
+import io.cusinart.core.transport.security.Role;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.cusinart.cli.ca;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.security.PeerIdentity;
-import io.cusinart.core.security.Role;
 import io.cusinart.core.settings.HostName;
+import io.cusinart.core.transport.security.PeerIdentity;
+import io.cusinart.core.transport.security.Role;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.cusinart.cli.ca;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.security.PeerIdentity;
-import io.cusinart.core.security.Role;
+import io.cusinart.core.transport.security.PeerIdentity;
+import io.cusinart.core.transport.security.Role;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.cusinart.cli.ca;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.security.Role;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.transport.security.Role;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

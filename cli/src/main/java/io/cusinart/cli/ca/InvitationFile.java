@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.DiskFailure;
-import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.internal.text.TextDecoder;
+import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.storage.datadir.DiskFailure;
+import io.cusinart.core.support.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.cusinart.cli.ca;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.internal.text.ShellWords;
-import io.cusinart.core.security.Role;
+import io.cusinart.core.support.text.ShellWords;
+import io.cusinart.core.transport.security.Role;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;

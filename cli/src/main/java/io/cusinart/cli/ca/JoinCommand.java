@@ -1,9 +1,9 @@
 package io.cusinart.cli.ca;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.client.ClusterProfile;
-import io.cusinart.core.internal.text.ShellWords;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.joining.client.ClusterProfile;
+import io.cusinart.core.support.text.ShellWords;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

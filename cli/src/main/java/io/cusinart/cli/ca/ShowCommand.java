@@ -1,8 +1,8 @@
 package io.cusinart.cli.ca;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

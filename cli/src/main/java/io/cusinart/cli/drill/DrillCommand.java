@@ -2,9 +2,9 @@ package io.cusinart.cli.drill;
 
 import io.cusinart.cli.options.TlsOption;
 import io.cusinart.cli.terminal.ExitStatus;
-import io.cusinart.core.internal.client.ClusterFinder;
-import io.cusinart.core.internal.client.UpClusters;
-import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.joining.client.ClusterFinder;
+import io.cusinart.core.joining.client.UpClusters;
+import io.cusinart.core.operator.debug.CommandJson;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;

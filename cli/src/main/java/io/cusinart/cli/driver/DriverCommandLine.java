@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.options.CommandJvm;
 import io.cusinart.cli.options.JvmTuning;
-import io.cusinart.core.internal.client.ClientSettings;
+import io.cusinart.core.joining.client.ClientSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.File;
 import java.io.IOException;

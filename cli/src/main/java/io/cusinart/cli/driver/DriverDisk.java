@@ -1,8 +1,8 @@
 package io.cusinart.cli.driver;
 
-import io.cusinart.core.datadir.DiskFailure;
-import io.cusinart.core.datadir.DiskSpace;
-import io.cusinart.core.internal.code.ServiceReserve;
+import io.cusinart.core.code.ServiceReserve;
+import io.cusinart.core.storage.datadir.DiskFailure;
+import io.cusinart.core.storage.datadir.DiskSpace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.cusinart.cli.driver;
 
-import io.cusinart.core.internal.exit.ChildProcesses;
+import io.cusinart.core.support.exit.ChildProcesses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.AtomicFile;
-import io.cusinart.core.datadir.TemporaryDirectory;
-import io.cusinart.core.internal.debug.VersionedJson;
+import io.cusinart.core.operator.debug.VersionedJson;
+import io.cusinart.core.storage.datadir.AtomicFile;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.cusinart.cli.driver;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cusinart.core.internal.code.CodeFile;
+import io.cusinart.core.code.CodeFile;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.cusinart.cli.driver;
 
 import io.cusinart.api.internal.ControlCharacters;
-import io.cusinart.core.internal.code.CodeFile;
+import io.cusinart.core.code.CodeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

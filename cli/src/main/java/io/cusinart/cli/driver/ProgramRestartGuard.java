@@ -1,6 +1,6 @@
 package io.cusinart.cli.driver;
 
-import io.cusinart.core.internal.restarts.RestartGuard;
+import io.cusinart.core.node.restarts.RestartGuard;
 import java.util.Optional;
 
 /**

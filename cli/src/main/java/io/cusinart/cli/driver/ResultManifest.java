@@ -3,9 +3,9 @@ package io.cusinart.cli.driver;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.AtomicFile;
-import io.cusinart.core.internal.code.CodeFile;
-import io.cusinart.core.internal.debug.VersionedJson;
+import io.cusinart.core.code.CodeFile;
+import io.cusinart.core.operator.debug.VersionedJson;
+import io.cusinart.core.storage.datadir.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

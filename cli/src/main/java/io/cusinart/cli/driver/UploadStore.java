@@ -3,8 +3,8 @@ package io.cusinart.cli.driver;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.code.CodeFile;
-import io.cusinart.core.internal.code.HashedFiles;
+import io.cusinart.core.code.CodeFile;
+import io.cusinart.core.code.HashedFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.cusinart.cli.driver;
 
-import io.cusinart.core.internal.code.CodeFile;
+import io.cusinart.core.code.CodeFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;

@@ -1,10 +1,10 @@
 package io.cusinart.cli.hosts;
 
-import io.cusinart.core.datadir.TemporaryDirectory;
-import io.cusinart.core.internal.ssh.ControlSocket;
-import io.cusinart.core.internal.ssh.ProcessOutput;
-import io.cusinart.core.internal.ssh.SshClient;
-import io.cusinart.core.internal.ssh.SshClient.Login;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
+import io.cusinart.core.transport.ssh.ControlSocket;
+import io.cusinart.core.transport.ssh.ProcessOutput;
+import io.cusinart.core.transport.ssh.SshClient;
+import io.cusinart.core.transport.ssh.SshClient.Login;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

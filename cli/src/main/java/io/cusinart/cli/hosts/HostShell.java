@@ -1,8 +1,8 @@
 package io.cusinart.cli.hosts;
 
 import io.cusinart.cli.remote.SshDestination;
-import io.cusinart.core.internal.ssh.ProcessOutput;
-import io.cusinart.core.internal.ssh.SshMessages;
+import io.cusinart.core.transport.ssh.ProcessOutput;
+import io.cusinart.core.transport.ssh.SshMessages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -2,7 +2,7 @@ package io.cusinart.cli.hosts;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.joining.client.ClusterProfile;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.cli.options.DriverMemory;
 import io.cusinart.cli.options.StopDeadline;
 import io.cusinart.cli.options.UserLocale;
-import io.cusinart.core.internal.plugins.PluginCatalog;
+import io.cusinart.core.plugins.PluginCatalog;
 import io.cusinart.core.settings.ClusterToml;
 import io.cusinart.core.settings.WrongSettingsException;
 import io.cusinart.healing.plan.HealingSettings;

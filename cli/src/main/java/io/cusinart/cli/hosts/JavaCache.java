@@ -1,8 +1,8 @@
 package io.cusinart.cli.hosts;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.TemporaryDirectory;
-import io.cusinart.core.internal.code.CodeFile;
+import io.cusinart.core.code.CodeFile;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.cusinart.cli.hosts;
 
-import io.cusinart.core.internal.client.ClusterFinder;
-import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.joining.client.ClusterFinder;
+import io.cusinart.core.joining.client.ClusterProfile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.cusinart.cli.hosts;
 
-import io.cusinart.core.internal.ssh.SshMessages;
+import io.cusinart.core.transport.ssh.SshMessages;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;

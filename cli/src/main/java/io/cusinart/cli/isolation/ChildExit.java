@@ -1,9 +1,9 @@
 package io.cusinart.cli.isolation;
 
-import io.cusinart.core.internal.context.StateToken;
-import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.context.StateToken;
+import io.cusinart.core.submission.placement.FailureKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,7 @@
 package io.cusinart.cli.isolation;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.TemporaryDirectory;
-import io.cusinart.core.internal.exit.ChildProcesses;
-import io.cusinart.core.internal.isolation.ChildJvms;
+import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Origin;
@@ -12,6 +10,8 @@ import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.core.shared.SharedValues;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
+import io.cusinart.core.support.exit.ChildProcesses;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -1,9 +1,9 @@
 package io.cusinart.cli.isolation;
 
 import com.typesafe.config.Config;
-import io.cusinart.core.internal.admin.WorkerListCommand;
-import io.cusinart.core.internal.debug.ChildRecorders;
-import io.cusinart.core.internal.isolation.ChildJvms;
+import io.cusinart.core.admin.WorkerListCommand;
+import io.cusinart.core.execution.isolation.ChildJvms;
+import io.cusinart.core.operator.debug.ChildRecorders;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
 import io.cusinart.core.services.PeerClient;

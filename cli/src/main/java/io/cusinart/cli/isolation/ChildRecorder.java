@@ -1,8 +1,8 @@
 package io.cusinart.cli.isolation;
 
 import io.cusinart.core.execution.RunningAttempt;
-import io.cusinart.core.internal.debug.FlightRecording;
-import io.cusinart.core.internal.debug.RecordingFolder;
+import io.cusinart.core.operator.debug.FlightRecording;
+import io.cusinart.core.operator.debug.RecordingFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

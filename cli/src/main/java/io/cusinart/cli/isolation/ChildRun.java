@@ -1,9 +1,9 @@
 package io.cusinart.cli.isolation;
 
 import io.cusinart.api.TaskContext;
+import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.internal.blocks.BlockService;
 import io.cusinart.core.internal.blocks.ResultTransfer;
-import io.cusinart.core.internal.isolation.ChildJvms;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;

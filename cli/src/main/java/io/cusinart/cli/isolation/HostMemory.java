@@ -1,7 +1,7 @@
 package io.cusinart.cli.isolation;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.cusinart.core.internal.exit.ChildProcesses;
+import io.cusinart.core.support.exit.ChildProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;

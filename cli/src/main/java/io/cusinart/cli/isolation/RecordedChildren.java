@@ -1,6 +1,6 @@
 package io.cusinart.cli.isolation;
 
-import io.cusinart.core.internal.debug.ChildRecorders;
+import io.cusinart.core.operator.debug.ChildRecorders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.cusinart.cli.isolation;
 
-import io.cusinart.core.internal.isolation.ChildJvms;
+import io.cusinart.core.execution.isolation.ChildJvms;
 import java.util.concurrent.locks.LockSupport;
 
 /**

@@ -3,7 +3,7 @@ package io.cusinart.cli.log;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.text.ShellWords;
+import io.cusinart.core.support.text.ShellWords;
 import io.cusinart.sharding.BackupFile;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package io.cusinart.cli.logging;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.admin.CallerCommand;
-import io.cusinart.core.internal.admin.CallerHandler;
-import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.security.Role;
+import io.cusinart.core.admin.CallerCommand;
+import io.cusinart.core.admin.CallerHandler;
+import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.transport.security.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.util.StatusPrinter2;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.security.AuditLog;
+import io.cusinart.core.transport.security.AuditLog;
 import java.net.URL;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

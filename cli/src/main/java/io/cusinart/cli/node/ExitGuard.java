@@ -1,6 +1,6 @@
 package io.cusinart.cli.node;
 
-import io.cusinart.core.internal.exit.ExitSignal;
+import io.cusinart.core.support.exit.ExitSignal;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,11 +2,11 @@ package io.cusinart.cli.node;
 
 import io.cusinart.cli.ca.InvitedNode;
 import io.cusinart.cli.up.SupervisorClient;
-import io.cusinart.core.internal.seeds.ReplicaSettings;
-import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.membership.DebuggedMembers;
+import io.cusinart.core.membership.seeds.ReplicaSettings;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.support.text.ShellWords;
 import io.cusinart.healing.HealingPlugin;
 import io.cusinart.healing.NodeProvisioner;
 import io.cusinart.healing.kubernetes.KubernetesProvisioner;

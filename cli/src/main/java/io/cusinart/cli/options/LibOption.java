@@ -1,9 +1,9 @@
 package io.cusinart.cli.options;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.TemporaryDirectory;
-import io.cusinart.core.internal.code.ClassPath;
-import io.cusinart.core.internal.text.ShellWords;
+import io.cusinart.core.code.ClassPath;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
+import io.cusinart.core.support.text.ShellWords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;

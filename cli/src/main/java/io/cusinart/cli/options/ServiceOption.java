@@ -1,6 +1,6 @@
 package io.cusinart.cli.options;
 
-import io.cusinart.core.internal.plugins.PluginCatalog;
+import io.cusinart.core.plugins.PluginCatalog;
 import io.cusinart.core.services.PluginOptions;
 import java.util.ArrayList;
 import java.util.List;

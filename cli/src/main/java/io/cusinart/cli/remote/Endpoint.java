@@ -2,13 +2,13 @@ package io.cusinart.cli.remote;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.options.TlsOption;
-import io.cusinart.core.internal.client.ClusterFinder;
-import io.cusinart.core.internal.client.ClusterFinder.Choice;
-import io.cusinart.core.internal.client.ClusterFinder.Preset;
-import io.cusinart.core.internal.client.UpClusters;
-import io.cusinart.core.internal.text.ShellWords;
+import io.cusinart.core.joining.client.ClusterFinder;
+import io.cusinart.core.joining.client.ClusterFinder.Choice;
+import io.cusinart.core.joining.client.ClusterFinder.Preset;
+import io.cusinart.core.joining.client.UpClusters;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.support.text.ShellWords;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.cusinart.cli.submit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.code.CodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.cusinart.cli.driver.ResultFile;
 import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
-import io.cusinart.core.datadir.DiskFailure;
+import io.cusinart.core.storage.datadir.DiskFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.driver.ProgramLaunch;
-import io.cusinart.core.internal.code.CodeFile;
-import io.cusinart.core.internal.code.PackedBuild;
-import io.cusinart.core.internal.code.SecretFiles;
+import io.cusinart.core.code.CodeFile;
+import io.cusinart.core.code.PackedBuild;
+import io.cusinart.core.code.SecretFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.cusinart.cli.submit;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.driver.DriverProtocol;
 import io.cusinart.cli.remote.ClusterAccess;
-import io.cusinart.core.internal.client.ClientSettings;
+import io.cusinart.core.joining.client.ClientSettings;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;

@@ -5,7 +5,7 @@ import io.cusinart.cli.driver.DriverProtocol;
 import io.cusinart.cli.driver.ProgramName;
 import io.cusinart.cli.terminal.PlainWriter;
 import io.cusinart.cli.terminal.Terminals;
-import io.cusinart.core.internal.code.CodeFile;
+import io.cusinart.core.code.CodeFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;

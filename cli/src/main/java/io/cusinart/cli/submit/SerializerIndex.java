@@ -1,6 +1,6 @@
 package io.cusinart.cli.submit;
 
-import io.cusinart.core.internal.code.BuildClassLoader;
+import io.cusinart.core.code.BuildClassLoader;
 import io.cusinart.core.program.ValueSerializer;
 import java.io.File;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import com.sun.source.util.JavacTask;
 import com.sun.source.util.TaskEvent;
 import com.sun.source.util.TaskListener;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.text.TextDecoder;
+import io.cusinart.core.support.text.TextDecoder;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package io.cusinart.cli.submit;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.options.LibOption;
-import io.cusinart.core.datadir.TemporaryDirectory;
-import io.cusinart.core.internal.code.BuildClassLoader;
+import io.cusinart.core.code.BuildClassLoader;
 import io.cusinart.core.services.NodePlugin;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;

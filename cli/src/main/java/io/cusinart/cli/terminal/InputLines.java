@@ -1,7 +1,7 @@
 package io.cusinart.cli.terminal;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.text.TextDecoder;
+import io.cusinart.core.support.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.cusinart.cli.terminal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.text.TextDecoder;
+import io.cusinart.core.support.text.TextDecoder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

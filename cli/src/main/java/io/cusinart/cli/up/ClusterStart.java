@@ -1,6 +1,6 @@
 package io.cusinart.cli.up;
 
-import io.cusinart.core.internal.text.ShellWords;
+import io.cusinart.core.support.text.ShellWords;
 import io.cusinart.testkit.process.ProcessFailure;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.cusinart.cli.up;
 
-import io.cusinart.core.datadir.DiskFailure;
-import io.cusinart.core.datadir.ExclusiveLock;
-import io.cusinart.core.internal.files.PrivateFiles;
+import io.cusinart.core.storage.datadir.DiskFailure;
+import io.cusinart.core.storage.datadir.ExclusiveLock;
+import io.cusinart.core.storage.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

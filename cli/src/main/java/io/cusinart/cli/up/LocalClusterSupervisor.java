@@ -2,7 +2,7 @@ package io.cusinart.cli.up;
 
 import io.cusinart.cli.logging.RotatedLog;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
-import io.cusinart.core.internal.restarts.SupervisedProcess;
+import io.cusinart.core.node.restarts.SupervisedProcess;
 import io.cusinart.healing.plan.ProvisionedNode;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessFailure;

@@ -1,6 +1,6 @@
 package io.cusinart.cli.up;
 
-import io.cusinart.core.internal.files.PrivateFiles;
+import io.cusinart.core.storage.files.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;

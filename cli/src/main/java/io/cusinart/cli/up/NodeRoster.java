@@ -1,6 +1,6 @@
 package io.cusinart.cli.up;
 
-import io.cusinart.core.datadir.AtomicFile;
+import io.cusinart.core.storage.datadir.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

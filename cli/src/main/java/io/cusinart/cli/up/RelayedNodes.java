@@ -1,8 +1,8 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
-import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.transport.security.AllowedAccounts;
 import io.cusinart.testkit.network.ProcessNetwork;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;

@@ -1,6 +1,6 @@
 package io.cusinart.cli.up;
 
-import io.cusinart.core.internal.retries.Backoff;
+import io.cusinart.core.support.retries.Backoff;
 import java.time.Duration;
 
 /**

@@ -1,7 +1,7 @@
 package io.cusinart.cli.up;
 
 import com.typesafe.config.Config;
-import io.cusinart.core.internal.plugins.PluginCatalog;
+import io.cusinart.core.plugins.PluginCatalog;
 import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.ProcessFailure;

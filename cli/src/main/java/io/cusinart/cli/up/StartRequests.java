@@ -1,7 +1,7 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.retries.Polling;
+import io.cusinart.core.support.retries.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.security.AllowedAccounts;
-import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.TlsSettings;
+import io.cusinart.core.transport.security.AllowedAccounts;
+import io.cusinart.core.transport.security.TlsIdentity;
 import io.cusinart.dashboard.internal.Dashboard;
 import io.cusinart.dashboard.internal.DashboardSettings;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.cli.options.StopDeadline;
-import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.TlsSettings;
+import io.cusinart.core.support.text.ShellWords;
 import io.cusinart.healing.NodeProvisioner;
 import io.cusinart.healing.plan.ProvisionedNode;
 import io.cusinart.healing.plan.ProvisionedNodes;

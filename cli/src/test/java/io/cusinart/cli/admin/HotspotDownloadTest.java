@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
-import io.cusinart.core.internal.admin.VerbTable;
-import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.internal.debug.HotspotCommands;
+import io.cusinart.core.admin.VerbTable;
+import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.operator.debug.HotspotCommands;
 import io.cusinart.core.services.Admin;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.cusinart.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.internal.memory.Allowance;
-import io.cusinart.core.internal.memory.MemoryReport;
-import io.cusinart.core.internal.memory.MemoryReport.Usage;
+import io.cusinart.core.node.memory.Allowance;
+import io.cusinart.core.node.memory.MemoryReport;
+import io.cusinart.core.node.memory.MemoryReport.Usage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package io.cusinart.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.internal.history.InputTime;
-import io.cusinart.core.internal.history.RunTimes;
+import io.cusinart.core.operator.history.InputTime;
+import io.cusinart.core.operator.history.RunTimes;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

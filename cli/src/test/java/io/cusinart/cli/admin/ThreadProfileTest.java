@@ -3,7 +3,7 @@ package io.cusinart.cli.admin;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.internal.debug.ThreadTimeEvent.State;
+import io.cusinart.core.operator.debug.ThreadTimeEvent.State;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

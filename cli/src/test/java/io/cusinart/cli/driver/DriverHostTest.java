@@ -7,13 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.cli.driver.DriverProtocol.Page;
-import io.cusinart.core.datadir.DiskSpace;
-import io.cusinart.core.internal.code.CodeFile;
-import io.cusinart.core.internal.code.PackedBuild;
-import io.cusinart.core.internal.code.ServiceReserve;
-import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.code.CodeFile;
+import io.cusinart.core.code.PackedBuild;
+import io.cusinart.core.code.ServiceReserve;
+import io.cusinart.core.operator.debug.CommandJson;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
+import io.cusinart.core.storage.datadir.DiskSpace;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;

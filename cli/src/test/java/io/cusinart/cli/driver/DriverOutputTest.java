@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.cli.driver.DriverProtocol.Page;
-import io.cusinart.core.datadir.DiskSpace;
-import io.cusinart.core.internal.code.ServiceReserve;
+import io.cusinart.core.code.ServiceReserve;
+import io.cusinart.core.storage.datadir.DiskSpace;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

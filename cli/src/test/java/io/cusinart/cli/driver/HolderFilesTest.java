@@ -3,7 +3,7 @@ package io.cusinart.cli.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.cli.driver.HolderStateMachine.Stored;
-import io.cusinart.core.internal.code.CodeFile;
+import io.cusinart.core.code.CodeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

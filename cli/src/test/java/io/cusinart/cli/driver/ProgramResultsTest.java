@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.code.CodeFile;
-import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.code.CodeFile;
+import io.cusinart.core.operator.debug.CommandJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

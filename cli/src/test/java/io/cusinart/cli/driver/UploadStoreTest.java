@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cusinart.core.datadir.DiskSpace;
-import io.cusinart.core.internal.code.CodeFile;
-import io.cusinart.core.internal.code.ServiceReserve;
+import io.cusinart.core.code.CodeFile;
+import io.cusinart.core.code.ServiceReserve;
+import io.cusinart.core.storage.datadir.DiskSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

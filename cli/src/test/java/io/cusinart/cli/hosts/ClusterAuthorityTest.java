@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.cli.ca.ClusterAuthority;
-import io.cusinart.core.security.Role;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.transport.security.Role;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

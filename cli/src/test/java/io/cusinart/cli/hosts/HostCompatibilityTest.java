@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.cli.ReleasedFiles;
 import io.cusinart.cli.hosts.HostShell.Step;
-import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.joining.client.ClusterProfile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.cusinart.cli.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.cli.ReleasedFiles;
-import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.joining.client.ClusterProfile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

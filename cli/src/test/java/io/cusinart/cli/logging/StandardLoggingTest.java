@@ -12,7 +12,7 @@ import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.ConsoleAppender;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cusinart.api.ContextPropagator;
-import io.cusinart.core.internal.context.MdcPropagator;
+import io.cusinart.core.protocol.context.MdcPropagator;
 import io.cusinart.core.settings.ClusterToml;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

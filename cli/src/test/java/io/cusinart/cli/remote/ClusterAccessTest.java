@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.ca.AuthorityDirectory;
-import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.joining.client.ClusterProfile;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
 import java.net.InetAddress;

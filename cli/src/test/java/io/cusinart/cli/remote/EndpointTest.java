@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.client.UpClusters;
+import io.cusinart.core.joining.client.UpClusters;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

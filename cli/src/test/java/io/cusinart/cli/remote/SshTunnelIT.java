@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.cusinart.core.internal.ssh.SshClient;
-import io.cusinart.core.internal.ssh.SshTunnel;
 import io.cusinart.core.settings.HostPort;
+import io.cusinart.core.transport.ssh.SshClient;
+import io.cusinart.core.transport.ssh.SshTunnel;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;

@@ -3,7 +3,7 @@ package io.cusinart.cli.submit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigFactory;
-import io.cusinart.core.internal.client.ClientSettings;
+import io.cusinart.core.joining.client.ClientSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

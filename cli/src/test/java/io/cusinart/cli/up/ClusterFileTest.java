@@ -3,7 +3,7 @@ package io.cusinart.cli.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.cli.ReleasedFiles;
-import io.cusinart.core.internal.client.UpClusters;
+import io.cusinart.core.joining.client.UpClusters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

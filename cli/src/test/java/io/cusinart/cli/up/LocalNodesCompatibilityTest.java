@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.cli.ReleasedFiles;
-import io.cusinart.core.datadir.DataDirectory;
-import io.cusinart.core.security.PeerIdentity;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.storage.datadir.DataDirectory;
+import io.cusinart.core.transport.security.PeerIdentity;
+import io.cusinart.core.transport.security.TlsIdentity;
 import io.cusinart.testkit.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.cusinart.dashboard.internal;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.summingLong;
 
-import io.cusinart.core.internal.memory.MemoryReport;
 import io.cusinart.core.internal.spawned.ActorCensus;
 import io.cusinart.core.internal.spawned.UnansweredCalls;
+import io.cusinart.core.node.memory.MemoryReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.cusinart.dashboard.internal;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.operator.OperatorRequest;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.operator.debug.CommandJson;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.transport.StreamManager;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

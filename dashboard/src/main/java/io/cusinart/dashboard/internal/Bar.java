@@ -2,9 +2,9 @@ package io.cusinart.dashboard.internal;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.history.InputTime;
-import io.cusinart.core.internal.history.TimelinePage;
-import io.cusinart.core.internal.history.TraceReport;
+import io.cusinart.core.operator.history.InputTime;
+import io.cusinart.core.operator.history.TimelinePage;
+import io.cusinart.core.operator.history.TraceReport;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.cusinart.dashboard.internal;
 
-import io.cusinart.core.internal.history.InputTime;
-import io.cusinart.core.internal.history.TimelinePage;
+import io.cusinart.core.operator.history.InputTime;
+import io.cusinart.core.operator.history.TimelinePage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

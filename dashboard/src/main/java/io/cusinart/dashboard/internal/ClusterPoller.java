@@ -2,13 +2,13 @@ package io.cusinart.dashboard.internal;
 
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Stages;
-import io.cusinart.core.internal.debug.FailedTask;
-import io.cusinart.core.internal.debug.FailurePage;
-import io.cusinart.core.internal.debug.ReplayCommands;
-import io.cusinart.core.internal.history.TimelineCommand;
-import io.cusinart.core.internal.history.TimelinePage;
 import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.operator.OperatorRequest;
+import io.cusinart.core.operator.debug.FailedTask;
+import io.cusinart.core.operator.debug.FailurePage;
+import io.cusinart.core.operator.debug.ReplayCommands;
+import io.cusinart.core.operator.history.TimelineCommand;
+import io.cusinart.core.operator.history.TimelinePage;
 import io.cusinart.dashboard.internal.AdminClient.QueryException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.cusinart.dashboard.internal;
 
-import io.cusinart.core.security.AllowedAccounts;
-import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.HostPort;
+import io.cusinart.core.transport.security.AllowedAccounts;
+import io.cusinart.core.transport.security.TlsIdentity;
 import io.cusinart.http.HttpEndpoint;
 import io.cusinart.http.internal.AllowedHosts;
 import io.cusinart.http.internal.ClientPort;

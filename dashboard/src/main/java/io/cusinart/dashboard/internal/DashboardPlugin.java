@@ -2,10 +2,10 @@ package io.cusinart.dashboard.internal;
 
 import com.typesafe.config.Config;
 import io.cusinart.core.Cusinart;
-import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
 import io.cusinart.core.settings.HostPort;
+import io.cusinart.core.transport.security.TlsIdentity;
 import io.cusinart.http.internal.ClientPort;
 import java.util.List;
 import java.util.Optional;

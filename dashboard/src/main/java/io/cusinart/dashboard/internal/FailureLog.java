@@ -1,8 +1,8 @@
 package io.cusinart.dashboard.internal;
 
-import io.cusinart.core.internal.debug.FailedTask;
-import io.cusinart.core.internal.debug.FailurePage;
-import io.cusinart.core.internal.debug.ReplayCommands;
+import io.cusinart.core.operator.debug.FailedTask;
+import io.cusinart.core.operator.debug.FailurePage;
+import io.cusinart.core.operator.debug.ReplayCommands;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

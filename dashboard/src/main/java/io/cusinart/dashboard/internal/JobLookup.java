@@ -1,12 +1,12 @@
 package io.cusinart.dashboard.internal;
 
-import io.cusinart.core.internal.debug.FailedTask;
-import io.cusinart.core.internal.debug.FailurePage;
-import io.cusinart.core.internal.debug.ReplayCommands;
-import io.cusinart.core.internal.history.InputTime;
-import io.cusinart.core.internal.history.RunTimes;
-import io.cusinart.core.internal.history.TimelineCommand;
-import io.cusinart.core.jobs.JobStatus;
+import io.cusinart.core.operator.debug.FailedTask;
+import io.cusinart.core.operator.debug.FailurePage;
+import io.cusinart.core.operator.debug.ReplayCommands;
+import io.cusinart.core.operator.history.InputTime;
+import io.cusinart.core.operator.history.RunTimes;
+import io.cusinart.core.operator.history.TimelineCommand;
+import io.cusinart.core.submission.jobs.JobStatus;
 import io.cusinart.dashboard.internal.AdminClient.QueryException;
 import java.util.Comparator;
 import java.util.HashSet;

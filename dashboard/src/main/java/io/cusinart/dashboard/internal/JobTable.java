@@ -1,6 +1,6 @@
 package io.cusinart.dashboard.internal;
 
-import io.cusinart.core.jobs.JobStatus;
+import io.cusinart.core.submission.jobs.JobStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.cusinart.dashboard.internal;
 
-import io.cusinart.core.internal.history.TimelineCommand;
-import io.cusinart.core.internal.history.TimelinePage;
+import io.cusinart.core.operator.history.TimelineCommand;
+import io.cusinart.core.operator.history.TimelinePage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

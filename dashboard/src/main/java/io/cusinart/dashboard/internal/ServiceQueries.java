@@ -2,11 +2,11 @@ package io.cusinart.dashboard.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cusinart.core.internal.blocks.BlockUsage;
-import io.cusinart.core.internal.faults.WorkerFailures;
-import io.cusinart.core.internal.memory.MemoryReport;
 import io.cusinart.core.internal.spawned.UnansweredCalls;
-import io.cusinart.core.jobs.JobReporter;
-import io.cusinart.core.jobs.JobStatus;
+import io.cusinart.core.node.memory.MemoryReport;
+import io.cusinart.core.submission.faults.WorkerFailures;
+import io.cusinart.core.submission.jobs.JobReporter;
+import io.cusinart.core.submission.jobs.JobStatus;
 import io.cusinart.dashboard.internal.AdminClient.QueryException;
 import java.util.ArrayList;
 import java.util.Comparator;

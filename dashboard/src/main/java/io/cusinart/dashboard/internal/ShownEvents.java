@@ -1,8 +1,8 @@
 package io.cusinart.dashboard.internal;
 
 import io.cusinart.core.events.Event;
-import io.cusinart.core.internal.events.EventBuffer;
-import io.cusinart.core.internal.events.EventGroups;
+import io.cusinart.core.events.buffer.EventBuffer;
+import io.cusinart.core.events.buffer.EventGroups;
 import java.util.stream.Stream;
 
 /** The events of one node's log that the dashboard shows. Not thread-safe. */

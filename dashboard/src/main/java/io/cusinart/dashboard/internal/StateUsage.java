@@ -1,6 +1,6 @@
 package io.cusinart.dashboard.internal;
 
-import io.cusinart.core.internal.memory.MemoryReport;
+import io.cusinart.core.node.memory.MemoryReport;
 import java.util.ArrayList;
 import java.util.List;
 

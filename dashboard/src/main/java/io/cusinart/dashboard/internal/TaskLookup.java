@@ -1,12 +1,12 @@
 package io.cusinart.dashboard.internal;
 
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.debug.FailedTask;
-import io.cusinart.core.internal.debug.ReplayCommands;
-import io.cusinart.core.internal.history.InputTime;
-import io.cusinart.core.internal.history.TraceReport;
-import io.cusinart.core.internal.history.TraceService;
-import io.cusinart.core.internal.text.ShellWords;
+import io.cusinart.core.operator.debug.FailedTask;
+import io.cusinart.core.operator.debug.ReplayCommands;
+import io.cusinart.core.operator.history.InputTime;
+import io.cusinart.core.operator.history.TraceReport;
+import io.cusinart.core.operator.history.TraceService;
+import io.cusinart.core.support.text.ShellWords;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

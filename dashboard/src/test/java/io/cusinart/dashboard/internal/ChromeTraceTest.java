@@ -3,8 +3,8 @@ package io.cusinart.dashboard.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.cusinart.core.internal.history.InputTime;
-import io.cusinart.core.internal.history.TimelinePage;
+import io.cusinart.core.operator.history.InputTime;
+import io.cusinart.core.operator.history.TimelinePage;
 import io.cusinart.dashboard.internal.ChromeTrace.Event;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

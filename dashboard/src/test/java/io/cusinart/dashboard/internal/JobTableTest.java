@@ -2,7 +2,7 @@ package io.cusinart.dashboard.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.jobs.JobStatus;
+import io.cusinart.core.submission.jobs.JobStatus;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

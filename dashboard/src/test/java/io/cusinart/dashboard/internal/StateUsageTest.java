@@ -2,8 +2,8 @@ package io.cusinart.dashboard.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.internal.memory.Allowance;
-import io.cusinart.core.internal.memory.MemoryReport;
+import io.cusinart.core.node.memory.Allowance;
+import io.cusinart.core.node.memory.MemoryReport;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

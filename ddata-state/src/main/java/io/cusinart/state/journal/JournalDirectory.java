@@ -1,9 +1,9 @@
 package io.cusinart.state.journal;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.ExclusiveLock;
-import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.storage.DiskDirectory;
+import io.cusinart.core.storage.datadir.ExclusiveLock;
+import io.cusinart.core.support.retries.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.cusinart.state.journal;
 
-import io.cusinart.core.internal.files.StallDetector;
+import io.cusinart.core.storage.files.StallDetector;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;

@@ -1,9 +1,9 @@
 package io.cusinart.state.journal;
 
 import com.typesafe.config.Config;
-import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.storage.Disk;
+import io.cusinart.core.storage.datadir.DiskFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

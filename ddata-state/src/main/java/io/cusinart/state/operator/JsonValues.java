@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.json.JsonTextCodec;
+import io.cusinart.core.serialization.json.JsonTextCodec;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

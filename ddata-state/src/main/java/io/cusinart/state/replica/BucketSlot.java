@@ -2,7 +2,7 @@ package io.cusinart.state.replica;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.state.Consistency;
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.CausalContext;
 import io.cusinart.state.crdt.DeltaBuilder;

@@ -1,6 +1,6 @@
 package io.cusinart.state.replica;
 
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateToken;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongPredicate;

@@ -1,7 +1,7 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.api.state.Consistency;
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.state.crdt.Bucket;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.core.services.Scheduler;
-import io.cusinart.core.task.RetryBudget;
+import io.cusinart.core.submission.task.RetryBudget;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

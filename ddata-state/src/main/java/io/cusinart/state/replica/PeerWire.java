@@ -1,6 +1,6 @@
 package io.cusinart.state.replica;
 
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.core.services.MessageCodec;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.PeerProtocol.Limits;

@@ -1,7 +1,7 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.EncodedValue;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.cusinart.state.replica;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
-import io.cusinart.core.internal.retries.Backoff;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.core.support.retries.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.internal.restarts.RestartGuard;
+import io.cusinart.core.node.restarts.RestartGuard;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.api.state.Consistency;
-import io.cusinart.core.internal.retries.Backoff;
+import io.cusinart.core.support.retries.Backoff;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;

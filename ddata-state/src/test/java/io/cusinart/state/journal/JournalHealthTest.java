@@ -2,7 +2,7 @@ package io.cusinart.state.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.internal.files.StallDetector;
+import io.cusinart.core.storage.files.StallDetector;
 import org.junit.jupiter.api.Test;
 
 final class JournalHealthTest {

@@ -1,9 +1,9 @@
 package io.cusinart.state.journal;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.datadir.DataDirectory;
 import io.cusinart.core.services.AppendLog;
 import io.cusinart.core.storage.NodeStorage;
+import io.cusinart.core.storage.datadir.DataDirectory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;

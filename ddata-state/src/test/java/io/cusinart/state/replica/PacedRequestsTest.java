@@ -3,7 +3,7 @@ package io.cusinart.state.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.state.Consistency;
-import io.cusinart.core.internal.context.StateSession;
+import io.cusinart.core.protocol.context.StateSession;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.DotValue;
 import io.cusinart.state.crdt.EntryKey;

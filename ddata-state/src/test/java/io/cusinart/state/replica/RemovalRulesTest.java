@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.StateManager;
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.core.services.MessageCodec;
 import io.cusinart.core.services.ProtobufWriter;
 import io.cusinart.state.SimulatedWorkers;

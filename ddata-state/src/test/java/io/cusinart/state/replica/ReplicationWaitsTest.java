@@ -3,7 +3,7 @@ package io.cusinart.state.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.state.Consistency;
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.state.internal.ChangeTracker;
 import io.cusinart.state.internal.worker.SimulatedSessions;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.cusinart.state.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.state.Consistency;
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;

@@ -6,7 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.StateKind;
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.testkit.services.SimulatedCluster;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.transport.security.TlsIdentity;
 import io.cusinart.testkit.certificates.NodeCertificates;
 import java.io.IOException;
 import java.net.InetAddress;

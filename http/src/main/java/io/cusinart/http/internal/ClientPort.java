@@ -1,9 +1,9 @@
 package io.cusinart.http.internal;
 
-import io.cusinart.core.security.AccountGuard;
-import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MemoryBudget;
+import io.cusinart.core.transport.security.AccountGuard;
+import io.cusinart.core.transport.security.AllowedAccounts;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.Optional;

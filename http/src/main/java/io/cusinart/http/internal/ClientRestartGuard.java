@@ -1,6 +1,6 @@
 package io.cusinart.http.internal;
 
-import io.cusinart.core.internal.restarts.RestartGuard;
+import io.cusinart.core.node.restarts.RestartGuard;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 

@@ -1,6 +1,6 @@
 package io.cusinart.http.internal;
 
-import io.cusinart.core.security.HttpRefusal;
+import io.cusinart.core.transport.security.HttpRefusal;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;

@@ -7,8 +7,8 @@ import static io.cusinart.http.internal.ExchangeState.UNUSED;
 import static io.cusinart.http.internal.ExchangeState.WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.services.MemoryBudget;
+import io.cusinart.core.transport.security.AllowedAccounts;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;

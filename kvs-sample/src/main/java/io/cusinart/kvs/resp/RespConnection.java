@@ -1,7 +1,7 @@
 package io.cusinart.kvs.resp;
 
-import io.cusinart.core.security.PeerIdentity;
-import io.cusinart.core.security.Role;
+import io.cusinart.core.transport.security.PeerIdentity;
+import io.cusinart.core.transport.security.Role;
 import io.cusinart.http.internal.ExchangeState;
 import io.cusinart.kvs.resp.ShardLanes.Step;
 import io.cusinart.kvs.store.BatchReply;

@@ -1,7 +1,7 @@
 package io.cusinart.core.actors;
 
-import io.cusinart.core.internal.records.RenameListener;
 import io.cusinart.core.records.RecordFormat;
+import io.cusinart.core.records.plain.RenameListener;
 import java.lang.reflect.RecordComponent;
 import java.util.Map;
 import java.util.Objects;

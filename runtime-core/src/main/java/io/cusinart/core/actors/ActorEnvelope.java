@@ -1,6 +1,6 @@
 package io.cusinart.core.actors;
 
-import io.cusinart.core.internal.records.PlainMessage;
+import io.cusinart.core.records.plain.PlainMessage;
 import java.util.List;
 
 /**

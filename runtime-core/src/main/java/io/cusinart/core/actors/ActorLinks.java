@@ -2,7 +2,7 @@ package io.cusinart.core.actors;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.actors.ActorEnvelope.Letter;
-import io.cusinart.core.internal.plugins.ServiceLookup;
+import io.cusinart.core.plugins.ServiceLookup;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;

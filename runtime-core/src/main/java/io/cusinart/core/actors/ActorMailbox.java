@@ -1,11 +1,11 @@
 package io.cusinart.core.actors;
 
-import io.cusinart.core.internal.code.UserFrames;
-import io.cusinart.core.internal.mailbox.Dispatcher;
-import io.cusinart.core.internal.mailbox.Mailbox;
-import io.cusinart.core.internal.mailbox.SimulatedTime;
+import io.cusinart.core.code.UserFrames;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.core.support.mailbox.Dispatcher;
+import io.cusinart.core.support.mailbox.Mailbox;
+import io.cusinart.core.support.mailbox.SimulatedTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

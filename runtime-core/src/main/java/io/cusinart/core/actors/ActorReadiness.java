@@ -1,6 +1,6 @@
 package io.cusinart.core.actors;
 
-import io.cusinart.core.internal.plugins.ServiceGates;
+import io.cusinart.core.plugins.ServiceGates;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;

@@ -1,6 +1,6 @@
 package io.cusinart.core.actors;
 
-import io.cusinart.core.internal.records.RenameListener;
+import io.cusinart.core.records.plain.RenameListener;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;

@@ -1,7 +1,7 @@
 package io.cusinart.core.actors;
 
-import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.core.transport.security.AllowedAccounts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
-import io.cusinart.core.internal.text.TextDecoder;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.core.support.text.TextDecoder;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,11 +1,11 @@
 package io.cusinart.core.actors;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Registration;
+import io.cusinart.core.transport.security.AllowedAccounts;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.cusinart.core.configuration;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.text.TextDecoder;
 import io.cusinart.core.settings.ClusterToml;
 import io.cusinart.core.settings.WrongSettingsException;
+import io.cusinart.core.support.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;

@@ -1,6 +1,6 @@
 package io.cusinart.core.console;
 
-import io.cusinart.core.internal.text.ShellWords;
+import io.cusinart.core.support.text.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 

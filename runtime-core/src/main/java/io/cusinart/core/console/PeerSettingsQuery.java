@@ -2,12 +2,12 @@ package io.cusinart.core.console;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
-import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.operator.NoReplyException;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.operator.OperatorRequest;
+import io.cusinart.core.operator.debug.CommandJson;
 import io.cusinart.core.transport.NegotiationFailure;
 import java.time.Duration;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.cusinart.core.console;
 
 import com.typesafe.config.Config;
 import io.cusinart.core.facts.Fact.SharedSetting;
-import io.cusinart.core.internal.text.ShellWords;
 import io.cusinart.core.settings.ReferenceConf;
+import io.cusinart.core.support.text.ShellWords;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package io.cusinart.core.console;
 
-import io.cusinart.core.internal.values.KeyType;
+import io.cusinart.core.settings.values.KeyType;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.cusinart.core.console;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.cusinart.core.datadir.AtomicFile;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.facts.Fact.SharedSetting;
+import io.cusinart.core.storage.datadir.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

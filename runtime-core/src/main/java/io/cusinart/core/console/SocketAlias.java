@@ -1,6 +1,6 @@
 package io.cusinart.core.console;
 
-import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package io.cusinart.core.engine;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.handles.ActorAddress;
-import io.cusinart.core.internal.retries.Backoff;
+import io.cusinart.core.support.retries.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;

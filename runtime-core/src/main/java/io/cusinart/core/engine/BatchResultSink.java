@@ -2,7 +2,7 @@ package io.cusinart.core.engine;
 
 import io.cusinart.api.Outcome;
 import io.cusinart.core.submission.TaskBatch;
-import io.cusinart.core.task.TaskOutcome;
+import io.cusinart.core.submission.task.TaskOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -2,7 +2,7 @@ package io.cusinart.core.engine;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.core.internal.admin.WorkerListCommand;
+import io.cusinart.core.admin.WorkerListCommand;
 import io.cusinart.core.internal.spawned.UnansweredCalls;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;

@@ -2,9 +2,9 @@ package io.cusinart.core.engine;
 
 import io.cusinart.api.Outcome;
 import io.cusinart.core.execution.BodyThreads;
-import io.cusinart.core.internal.retries.Polling;
-import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.core.submission.PendingTasks;
+import io.cusinart.core.submission.jobs.JobReporter;
+import io.cusinart.core.support.retries.Polling;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

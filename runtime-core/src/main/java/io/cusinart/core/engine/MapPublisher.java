@@ -2,8 +2,8 @@ package io.cusinart.core.engine;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.internal.InputFeed;
-import io.cusinart.core.internal.placement.JobWindow;
-import io.cusinart.core.jobs.JobReporter;
+import io.cusinart.core.submission.jobs.JobReporter;
+import io.cusinart.core.submission.placement.JobWindow;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

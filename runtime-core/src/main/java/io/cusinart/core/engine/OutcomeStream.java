@@ -3,7 +3,7 @@ package io.cusinart.core.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.Stages;
-import io.cusinart.core.internal.placement.JobWindow;
+import io.cusinart.core.submission.placement.JobWindow;
 import java.util.Queue;
 import java.util.Spliterator;
 import java.util.concurrent.CancellationException;

@@ -1,7 +1,7 @@
 package io.cusinart.core.engine;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.heap.HeapGauge;
+import io.cusinart.core.support.heap.HeapGauge;
 import java.util.Optional;
 
 /**

@@ -6,7 +6,7 @@ import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.submission.EncodedTask;
 import io.cusinart.core.submission.PendingTask;
-import io.cusinart.core.task.TaskOutcome;
+import io.cusinart.core.submission.task.TaskOutcome;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.cusinart.core.events;
 
-import io.cusinart.core.datadir.AtomicFile;
 import io.cusinart.core.records.RecordFormat;
 import io.cusinart.core.records.RecordMappingException;
+import io.cusinart.core.storage.datadir.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.cusinart.core.events;
 
-import io.cusinart.core.internal.events.EventBuffer;
-import io.cusinart.core.internal.events.EventGroups;
+import io.cusinart.core.events.buffer.EventBuffer;
+import io.cusinart.core.events.buffer.EventGroups;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.cusinart.api.NamedComputation;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.ComputationCopier;
 import io.cusinart.api.internal.Recomputable;
-import io.cusinart.core.internal.context.IndependenceHeader;
+import io.cusinart.core.protocol.context.IndependenceHeader;
 import io.cusinart.core.serialization.ComputationCopies;
 import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.serialization.StatelessComputations;

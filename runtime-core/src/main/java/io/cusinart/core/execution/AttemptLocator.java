@@ -1,11 +1,11 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.context.ActorHeader;
-import io.cusinart.core.internal.exceptions.BodyFrames;
-import io.cusinart.core.internal.exceptions.ProgramLines;
-import io.cusinart.core.internal.isolation.ChildJvms;
+import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.context.ActorHeader;
+import io.cusinart.core.serialization.exceptions.BodyFrames;
+import io.cusinart.core.serialization.exceptions.ProgramLines;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;

@@ -1,10 +1,10 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.Stages;
-import io.cusinart.core.internal.context.StateHeader;
-import io.cusinart.core.internal.context.StateSession;
-import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.context.StateHeader;
+import io.cusinart.core.protocol.context.StateSession;
+import io.cusinart.core.protocol.context.StateToken;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,6 +1,6 @@
 package io.cusinart.core.execution;
 
-import io.cusinart.core.internal.isolation.ChildJvms;
+import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.BatchDecoder;

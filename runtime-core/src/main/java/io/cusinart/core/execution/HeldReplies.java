@@ -1,11 +1,11 @@
 package io.cusinart.core.execution;
 
-import io.cusinart.core.internal.mailbox.HoldingQueue;
-import io.cusinart.core.internal.resumption.ChannelLink;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplyCodec;
 import io.cusinart.core.protocol.ReplySender;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.support.mailbox.HoldingQueue;
+import io.cusinart.core.transport.resumption.ChannelLink;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,7 +2,7 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.TaskContext;
-import io.cusinart.core.internal.context.ContextHeaders;
+import io.cusinart.core.protocol.context.ContextHeaders;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

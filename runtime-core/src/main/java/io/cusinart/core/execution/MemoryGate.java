@@ -3,7 +3,7 @@ package io.cusinart.core.execution;
 import io.cusinart.core.execution.MemoryLedger.Activity;
 import io.cusinart.core.execution.MemoryLedger.Claim;
 import io.cusinart.core.execution.MemoryLedger.Verdict;
-import io.cusinart.core.internal.heap.HeapGauge;
+import io.cusinart.core.support.heap.HeapGauge;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

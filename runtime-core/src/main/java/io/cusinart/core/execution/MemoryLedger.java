@@ -2,7 +2,7 @@ package io.cusinart.core.execution;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cusinart.core.internal.heap.HeapGauge.Reading;
+import io.cusinart.core.support.heap.HeapGauge.Reading;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

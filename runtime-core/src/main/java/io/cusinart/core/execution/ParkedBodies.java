@@ -1,6 +1,6 @@
 package io.cusinart.core.execution;
 
-import io.cusinart.core.internal.exit.ChildProcesses;
+import io.cusinart.core.support.exit.ChildProcesses;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;

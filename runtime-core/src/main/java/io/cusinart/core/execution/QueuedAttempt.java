@@ -1,8 +1,8 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.Priority;
-import io.cusinart.core.internal.context.ActorHeader;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.protocol.context.ActorHeader;
 
 /** An attempt as the queue of a worker pool sees it. */
 interface QueuedAttempt extends NestedQueue.Entry {

@@ -2,9 +2,9 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.NamedComputation;
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.context.JobInput;
-import io.cusinart.core.internal.isolation.ChildJvms;
+import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.protocol.context.JobInput;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.Payload;
 import java.util.Optional;

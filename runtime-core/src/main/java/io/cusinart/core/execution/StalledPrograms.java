@@ -1,6 +1,6 @@
 package io.cusinart.core.execution;
 
-import io.cusinart.core.internal.placement.ShareLapse;
+import io.cusinart.core.submission.placement.ShareLapse;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.util.List;

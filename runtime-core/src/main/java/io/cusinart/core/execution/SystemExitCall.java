@@ -2,9 +2,9 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.TaskId;
 import io.cusinart.api.internal.IsolatedComputation;
-import io.cusinart.core.internal.exit.ExitSignal;
-import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.submission.placement.FailureKind;
+import io.cusinart.core.support.exit.ExitSignal;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;

@@ -3,7 +3,6 @@ package io.cusinart.core.execution;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.NodeInfo;
-import io.cusinart.core.internal.placement.PoolRules;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
@@ -12,6 +11,7 @@ import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.LocalMessage;
 import io.cusinart.core.serialization.WireMessage;
 import io.cusinart.core.settings.ExecutionSettings;
+import io.cusinart.core.submission.placement.PoolRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.cusinart.core.execution;
 
-import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.program.PerWorker;
+import io.cusinart.core.protocol.context.Propagators;
 import io.cusinart.core.serialization.TaskCodecs;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;

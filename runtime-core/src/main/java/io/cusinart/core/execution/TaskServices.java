@@ -2,7 +2,7 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.context.StateSession;
+import io.cusinart.core.protocol.context.StateSession;
 import java.util.function.Function;
 import java.util.function.Supplier;
 

@@ -1,8 +1,8 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.context.ActorHeader;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.protocol.context.ActorHeader;
 import io.cusinart.core.serialization.Payload;
 import org.jspecify.annotations.Nullable;
 

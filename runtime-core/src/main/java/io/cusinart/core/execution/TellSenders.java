@@ -1,6 +1,6 @@
 package io.cusinart.core.execution;
 
-import io.cusinart.core.internal.context.ActorHeader;
+import io.cusinart.core.protocol.context.ActorHeader;
 import java.lang.ref.WeakReference;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

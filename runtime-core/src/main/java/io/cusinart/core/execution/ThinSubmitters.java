@@ -1,6 +1,6 @@
 package io.cusinart.core.execution;
 
-import io.cusinart.core.internal.mailbox.HoldingQueue;
+import io.cusinart.core.support.mailbox.HoldingQueue;
 import io.cusinart.core.transport.StreamRejectedException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -3,8 +3,8 @@ package io.cusinart.core.execution;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.Priority;
-import io.cusinart.core.internal.placement.PoolRules;
 import io.cusinart.core.settings.LaneSettings;
+import io.cusinart.core.submission.placement.PoolRules;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

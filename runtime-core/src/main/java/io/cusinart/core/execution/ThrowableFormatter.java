@@ -1,8 +1,8 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.internal.FailedInputException;
-import io.cusinart.core.internal.exceptions.StackFrames;
 import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.serialization.exceptions.StackFrames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

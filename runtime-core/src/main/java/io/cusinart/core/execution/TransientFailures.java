@@ -1,8 +1,8 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.exceptions.ExceptionCodec;
-import io.cusinart.core.internal.placement.FailureKind;
+import io.cusinart.core.serialization.exceptions.ExceptionCodec;
+import io.cusinart.core.submission.placement.FailureKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

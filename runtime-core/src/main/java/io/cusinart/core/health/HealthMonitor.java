@@ -4,14 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.core.internal.mailbox.Dispatcher;
-import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.Suspicion;
 import io.cusinart.core.serialization.WireMessage;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.settings.HealthSettings;
+import io.cusinart.core.support.mailbox.Dispatcher;
+import io.cusinart.core.support.mailbox.Mailbox;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

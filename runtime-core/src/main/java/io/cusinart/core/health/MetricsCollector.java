@@ -1,7 +1,7 @@
 package io.cusinart.core.health;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.cusinart.core.internal.heap.HeapGauge;
+import io.cusinart.core.support.heap.HeapGauge;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;

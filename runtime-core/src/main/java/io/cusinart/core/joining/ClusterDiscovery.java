@@ -2,7 +2,6 @@ package io.cusinart.core.joining;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.core.datadir.DataDirectory;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
@@ -12,6 +11,7 @@ import io.cusinart.core.operator.OperatorRequest;
 import io.cusinart.core.operator.OperatorService;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.storage.datadir.DataDirectory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

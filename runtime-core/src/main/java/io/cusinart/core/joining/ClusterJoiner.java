@@ -1,9 +1,6 @@
 package io.cusinart.core.joining;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.introductions.IntroductionClient;
-import io.cusinart.core.internal.introductions.IntroductionReply;
-import io.cusinart.core.internal.introductions.IntroductionReply.Introduced;
 import io.cusinart.core.joining.JoinDecision.Claim;
 import io.cusinart.core.joining.JoinDecision.Form;
 import io.cusinart.core.joining.JoinDecision.GiveUp;
@@ -11,6 +8,9 @@ import io.cusinart.core.joining.JoinDecision.Join;
 import io.cusinart.core.joining.JoinDecision.JoinInput;
 import io.cusinart.core.joining.JoinDecision.JoinIntent;
 import io.cusinart.core.joining.JoinDecision.Wait;
+import io.cusinart.core.joining.introductions.IntroductionClient;
+import io.cusinart.core.joining.introductions.IntroductionReply;
+import io.cusinart.core.joining.introductions.IntroductionReply.Introduced;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.operator.OperatorRequest;

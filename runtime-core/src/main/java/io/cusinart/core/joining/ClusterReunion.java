@@ -2,7 +2,7 @@ package io.cusinart.core.joining;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.core.internal.monitoring.MonitoringRing;
+import io.cusinart.core.membership.monitoring.MonitoringRing;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.operator.OperatorReply.Introduction;

@@ -1,9 +1,9 @@
 package io.cusinart.core.joining;
 
-import io.cusinart.core.internal.introductions.IntroductionReply;
-import io.cusinart.core.internal.introductions.IntroductionReply.Introduced;
-import io.cusinart.core.internal.introductions.IntroductionReply.NoReply;
-import io.cusinart.core.internal.introductions.IntroductionReply.NotRunning;
+import io.cusinart.core.joining.introductions.IntroductionReply;
+import io.cusinart.core.joining.introductions.IntroductionReply.Introduced;
+import io.cusinart.core.joining.introductions.IntroductionReply.NoReply;
+import io.cusinart.core.joining.introductions.IntroductionReply.NotRunning;
 import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.settings.HostPort;
 import java.time.Duration;

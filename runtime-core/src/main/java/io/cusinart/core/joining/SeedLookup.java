@@ -1,6 +1,6 @@
 package io.cusinart.core.joining;
 
-import io.cusinart.core.internal.seeds.SeedResolver;
+import io.cusinart.core.membership.seeds.SeedResolver;
 import io.cusinart.core.settings.HostPort;
 import java.time.Duration;
 import java.util.HashMap;

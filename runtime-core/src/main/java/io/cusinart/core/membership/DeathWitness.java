@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.core.internal.monitoring.MonitoringRing;
+import io.cusinart.core.membership.monitoring.MonitoringRing;
 import io.cusinart.core.serialization.LocalMessage;
 import io.cusinart.core.serialization.WireMessage;
 import io.cusinart.core.transport.StreamManager;

@@ -1,8 +1,8 @@
 package io.cusinart.core.membership;
 
-import io.cusinart.core.internal.monitoring.Evidence;
 import io.cusinart.core.membership.ReachabilityGraph.Vertex;
 import io.cusinart.core.membership.ReachabilityGraph.Vote;
+import io.cusinart.core.membership.monitoring.Evidence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

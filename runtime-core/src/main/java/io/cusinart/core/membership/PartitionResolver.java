@@ -2,10 +2,10 @@ package io.cusinart.core.membership;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.cusinart.core.internal.monitoring.Evidence;
 import io.cusinart.core.membership.ReachabilityGraph.Report;
 import io.cusinart.core.membership.ReachabilityGraph.Vertex;
 import io.cusinart.core.membership.ReachabilityGraph.Vote;
+import io.cusinart.core.membership.monitoring.Evidence;
 import io.cusinart.core.serialization.LocalMessage;
 import java.time.Duration;
 import java.util.ArrayList;

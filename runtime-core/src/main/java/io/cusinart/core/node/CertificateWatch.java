@@ -2,11 +2,11 @@ package io.cusinart.core.node;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.core.security.NodeIdentity;
-import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.settings.HostPort;
+import io.cusinart.core.transport.security.NodeIdentity;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.Stream;

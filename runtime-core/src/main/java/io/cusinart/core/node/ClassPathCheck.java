@@ -3,7 +3,7 @@ package io.cusinart.core.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.artery.PekkoClassLoader;
+import io.cusinart.core.transport.artery.PekkoClassLoader;
 import io.netty.channel.Channel;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.cusinart.core.node;
 
 import com.typesafe.config.Config;
-import io.cusinart.core.internal.programs.DescriptorTable;
+import io.cusinart.core.node.programs.DescriptorTable;
 import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.core.settings.TransportSettings;
 

@@ -1,9 +1,9 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.NodeState;
-import io.cusinart.core.internal.introductions.IntroductionClient;
-import io.cusinart.core.internal.introductions.IntroductionReply.Introduced;
-import io.cusinart.core.internal.seeds.SeedResolver;
+import io.cusinart.core.joining.introductions.IntroductionClient;
+import io.cusinart.core.joining.introductions.IntroductionReply.Introduced;
+import io.cusinart.core.membership.seeds.SeedResolver;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.services.MembershipView;

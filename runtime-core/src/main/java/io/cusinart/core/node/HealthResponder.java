@@ -2,8 +2,8 @@ package io.cusinart.core.node;
 
 import io.cusinart.core.health.HealthMonitor;
 import io.cusinart.core.health.LoadReport;
-import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.serialization.LocalMessage;
+import io.cusinart.core.support.mailbox.Mailbox;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;

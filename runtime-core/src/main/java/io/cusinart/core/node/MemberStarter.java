@@ -2,15 +2,15 @@ package io.cusinart.core.node;
 
 import com.typesafe.config.Config;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.artery.ArteryAccountCheck;
-import io.cusinart.core.artery.ArteryTls;
-import io.cusinart.core.internal.heartbeats.HeartbeatConfig;
 import io.cusinart.core.joining.ClusterDiscovery;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.PartitionResolver;
+import io.cusinart.core.membership.heartbeats.HeartbeatConfig;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.transport.StreamManager;
+import io.cusinart.core.transport.artery.ArteryAccountCheck;
+import io.cusinart.core.transport.artery.ArteryTls;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.setup.ActorSystemSetup;

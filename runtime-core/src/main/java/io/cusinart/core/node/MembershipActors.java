@@ -1,17 +1,17 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.NodeInfo;
-import io.cusinart.core.internal.heartbeats.HeartbeatConfig;
-import io.cusinart.core.internal.heartbeats.HeartbeatMonitor;
-import io.cusinart.core.internal.heartbeats.Observations;
-import io.cusinart.core.internal.heartbeats.PingProtocol;
-import io.cusinart.core.internal.monitoring.Deadlines;
-import io.cusinart.core.internal.monitoring.Evidence;
 import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.PartitionResolver;
 import io.cusinart.core.membership.QuarantineHandler;
+import io.cusinart.core.membership.heartbeats.HeartbeatConfig;
+import io.cusinart.core.membership.heartbeats.HeartbeatMonitor;
+import io.cusinart.core.membership.heartbeats.Observations;
+import io.cusinart.core.membership.heartbeats.PingProtocol;
+import io.cusinart.core.membership.monitoring.Deadlines;
+import io.cusinart.core.membership.monitoring.Evidence;
 import io.cusinart.core.settings.ClusterSettings;
 import io.cusinart.core.transport.StreamManager;
 import java.util.Optional;

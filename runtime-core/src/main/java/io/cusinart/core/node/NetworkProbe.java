@@ -1,12 +1,12 @@
 package io.cusinart.core.node;
 
-import io.cusinart.core.internal.introductions.IntroductionClient;
-import io.cusinart.core.internal.introductions.IntroductionReply.Introduced;
-import io.cusinart.core.internal.introductions.IntroductionReply.NoReply;
-import io.cusinart.core.internal.introductions.IntroductionReply.NotRunning;
-import io.cusinart.core.internal.seeds.AddressProbe;
-import io.cusinart.core.internal.seeds.OutsiderWatch;
-import io.cusinart.core.internal.seeds.SeedResolver;
+import io.cusinart.core.joining.introductions.IntroductionClient;
+import io.cusinart.core.joining.introductions.IntroductionReply.Introduced;
+import io.cusinart.core.joining.introductions.IntroductionReply.NoReply;
+import io.cusinart.core.joining.introductions.IntroductionReply.NotRunning;
+import io.cusinart.core.membership.seeds.AddressProbe;
+import io.cusinart.core.membership.seeds.OutsiderWatch;
+import io.cusinart.core.membership.seeds.SeedResolver;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.services.KernelServices;

@@ -1,12 +1,12 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.security.NodeIdentity;
-import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.HostName;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.transport.StreamManager;
+import io.cusinart.core.transport.security.NodeIdentity;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -1,18 +1,18 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.Options;
-import io.cusinart.core.internal.context.Propagators;
-import io.cusinart.core.internal.plugins.ServiceRegistry;
-import io.cusinart.core.scheduling.KeyOwnerRegistry;
-import io.cusinart.core.scheduling.TaskScheduler;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.plugins.ServiceRegistry;
+import io.cusinart.core.protocol.context.Propagators;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ProgramClassLoader;
-import io.cusinart.core.task.RetryBudget;
-import io.cusinart.core.task.TaskStateMachine;
+import io.cusinart.core.submission.scheduling.KeyOwnerRegistry;
+import io.cusinart.core.submission.scheduling.TaskScheduler;
+import io.cusinart.core.submission.task.RetryBudget;
+import io.cusinart.core.submission.task.TaskStateMachine;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;

@@ -4,7 +4,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.core.console.SharedSettings;
 import io.cusinart.core.facts.ClusterFacts;
 import io.cusinart.core.facts.Fact;
-import io.cusinart.core.internal.leases.LeaseService;
+import io.cusinart.core.leases.LeaseService;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;

@@ -3,9 +3,9 @@ package io.cusinart.core.node;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.ContextPropagator;
-import io.cusinart.core.internal.context.Propagators;
-import io.cusinart.core.internal.context.StateSession;
-import io.cusinart.core.internal.plugins.ServiceRegistry;
+import io.cusinart.core.plugins.ServiceRegistry;
+import io.cusinart.core.protocol.context.Propagators;
+import io.cusinart.core.protocol.context.StateSession;
 import io.cusinart.core.services.Metrics;
 import java.util.List;
 import java.util.Optional;

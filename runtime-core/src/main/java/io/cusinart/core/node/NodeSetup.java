@@ -2,18 +2,18 @@ package io.cusinart.core.node;
 
 import com.typesafe.config.Config;
 import io.cusinart.api.Options;
+import io.cusinart.core.code.CodeSettings;
 import io.cusinart.core.internal.blocks.BlockSettings;
-import io.cusinart.core.internal.client.ClientSettings;
-import io.cusinart.core.internal.code.CodeSettings;
-import io.cusinart.core.internal.libraries.LibraryConflicts;
-import io.cusinart.core.internal.seeds.ReplicaSettings;
-import io.cusinart.core.security.NodeIdentity;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.joining.client.ClientSettings;
+import io.cusinart.core.membership.seeds.ReplicaSettings;
+import io.cusinart.core.records.libraries.LibraryConflicts;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
-import io.cusinart.core.task.RetryBudget;
-import io.cusinart.core.task.TaskStateMachine;
+import io.cusinart.core.submission.task.RetryBudget;
+import io.cusinart.core.submission.task.TaskStateMachine;
+import io.cusinart.core.transport.security.NodeIdentity;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -1,7 +1,7 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.retries.Backoff;
+import io.cusinart.core.support.retries.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;

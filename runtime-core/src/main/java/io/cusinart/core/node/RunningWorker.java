@@ -1,8 +1,8 @@
 package io.cusinart.core.node;
 
 import io.cusinart.core.execution.WorkerPools;
-import io.cusinart.core.internal.programs.WorkerSupport;
-import io.cusinart.core.internal.restarts.RestartableWorker;
+import io.cusinart.core.node.programs.WorkerSupport;
+import io.cusinart.core.node.restarts.RestartableWorker;
 import io.cusinart.core.services.HealthIssue;
 import java.util.List;
 import java.util.Optional;

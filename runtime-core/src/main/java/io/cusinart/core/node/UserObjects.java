@@ -2,11 +2,11 @@ package io.cusinart.core.node;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.handles.TimeFormat;
-import io.cusinart.core.internal.schemas.EvolvingCodec;
-import io.cusinart.core.internal.schemas.SchemaRegistry;
-import io.cusinart.core.internal.schemas.UnknownComponent;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.serialization.schemas.EvolvingCodec;
+import io.cusinart.core.serialization.schemas.SchemaRegistry;
+import io.cusinart.core.serialization.schemas.UnknownComponent;
 import io.cusinart.core.services.ObjectCodec;
 import java.util.List;
 import java.util.Map;

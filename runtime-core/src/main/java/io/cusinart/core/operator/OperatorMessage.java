@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import io.cusinart.core.internal.libraries.CborFactories;
+import io.cusinart.core.records.libraries.CborFactories;
 import io.cusinart.core.services.ProtocolFailure;
 import java.io.IOException;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.cusinart.core.operator;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.TaskId;
-import io.cusinart.core.security.Role;
+import io.cusinart.core.transport.security.Role;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

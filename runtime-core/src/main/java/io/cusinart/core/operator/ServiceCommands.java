@@ -1,18 +1,18 @@
 package io.cusinart.core.operator;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.admin.CallerCommand;
-import io.cusinart.core.internal.admin.CallerHandler;
-import io.cusinart.core.internal.debug.HotspotCommands;
-import io.cusinart.core.internal.debug.ReplayCommands;
+import io.cusinart.core.admin.CallerCommand;
+import io.cusinart.core.admin.CallerHandler;
 import io.cusinart.core.operator.OperatorReply.ServiceReply;
 import io.cusinart.core.operator.OperatorReply.ServiceReply.Result;
 import io.cusinart.core.operator.OperatorRequest.ServiceCommand;
-import io.cusinart.core.security.PeerIdentity;
-import io.cusinart.core.security.Role;
+import io.cusinart.core.operator.debug.HotspotCommands;
+import io.cusinart.core.operator.debug.ReplayCommands;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.transport.NegotiationFailure;
+import io.cusinart.core.transport.security.PeerIdentity;
+import io.cusinart.core.transport.security.Role;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
 import java.time.Duration;

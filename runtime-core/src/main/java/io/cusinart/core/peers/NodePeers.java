@@ -2,7 +2,6 @@ package io.cusinart.core.peers;
 
 import io.cusinart.core.membership.ClusterMembership;
 import io.cusinart.core.membership.Release14;
-import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
@@ -13,6 +12,7 @@ import io.cusinart.core.transport.StreamListener;
 import io.cusinart.core.transport.StreamManager;
 import io.cusinart.core.transport.StreamRejectedException;
 import io.cusinart.core.transport.TransportStream;
+import io.cusinart.core.transport.security.PeerIdentity;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.cusinart.core.peers;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.mailbox.EarlyMessages;
-import io.cusinart.core.internal.retries.Backoff;
 import io.cusinart.core.peers.WaitingCalls.WaitingCall;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol.Limits;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.core.support.mailbox.EarlyMessages;
+import io.cusinart.core.support.retries.Backoff;
 import io.cusinart.core.transport.ChannelListener;
 import io.cusinart.core.transport.CloseReason;
 import io.cusinart.core.transport.CommunicationChannel;

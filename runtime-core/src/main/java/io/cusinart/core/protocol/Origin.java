@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.context.ContextHeaders;
-import io.cusinart.core.internal.context.StateHeader;
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.ContextHeaders;
+import io.cusinart.core.protocol.context.StateHeader;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.core.serialization.Payload;
 import java.util.List;
 import java.util.Map;

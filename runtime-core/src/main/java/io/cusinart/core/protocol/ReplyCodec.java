@@ -1,6 +1,6 @@
 package io.cusinart.core.protocol;
 
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;

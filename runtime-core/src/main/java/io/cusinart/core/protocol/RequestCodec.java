@@ -1,7 +1,7 @@
 package io.cusinart.core.protocol;
 
-import io.cusinart.core.internal.context.ContextHeaders;
-import io.cusinart.core.internal.context.JobInput;
+import io.cusinart.core.protocol.context.ContextHeaders;
+import io.cusinart.core.protocol.context.JobInput;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtocolFailure;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import io.cusinart.core.internal.libraries.CborFactories;
+import io.cusinart.core.records.libraries.CborFactories;
 
 /** Holds Jackson's mapper, which is slow to create and is needed only for some leaves. */
 final class CborMapper {

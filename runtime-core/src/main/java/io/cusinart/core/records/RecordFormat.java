@@ -2,9 +2,9 @@ package io.cusinart.core.records;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
-import io.cusinart.core.internal.records.PlainMessage;
-import io.cusinart.core.internal.records.PlainMessages;
-import io.cusinart.core.internal.records.RenameListener;
+import io.cusinart.core.records.plain.PlainMessage;
+import io.cusinart.core.records.plain.PlainMessages;
+import io.cusinart.core.records.plain.RenameListener;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

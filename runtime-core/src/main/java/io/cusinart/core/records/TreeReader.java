@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.ClassUtil;
-import io.cusinart.core.internal.records.RenameListener;
+import io.cusinart.core.records.plain.RenameListener;
 import java.lang.reflect.Array;
 import java.util.AbstractMap;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.cusinart.core.serialization;
 
 import com.esotericsoftware.kryo.io.Output;
-import io.cusinart.core.internal.schemas.EditedLambdas;
 import io.cusinart.core.serialization.GenericValue.MissingClass;
+import io.cusinart.core.serialization.schemas.EditedLambdas;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -12,10 +12,10 @@ import java.lang.invoke.SerializedLambda;
  */
 record CompiledMethod(int kind, String owner, String name, String signature) {
 
-  private static final String PROGRAM_CALLS = "io/cusinart/core/internal/code/ProgramCalls";
+  private static final String PROGRAM_CALLS = "io/cusinart/core/code/ProgramCalls";
   private static final String ENVIRONMENT_CALLS =
-      "io/cusinart/core/internal/environment/EnvironmentCalls";
-  private static final String CONFIG_CALLS = "io/cusinart/core/internal/environment/ConfigCalls";
+      "io/cusinart/core/code/environment/EnvironmentCalls";
+  private static final String CONFIG_CALLS = "io/cusinart/core/code/environment/ConfigCalls";
   private static final String RUNTIME_RECEIVER = "(Ljava/lang/Runtime;";
 
   static CompiledMethod of(SerializedLambda form) {

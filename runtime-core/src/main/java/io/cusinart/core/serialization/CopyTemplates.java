@@ -2,7 +2,7 @@ package io.cusinart.core.serialization;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cusinart.core.internal.objects.ThreadSharing;
+import io.cusinart.core.serialization.objects.ThreadSharing;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

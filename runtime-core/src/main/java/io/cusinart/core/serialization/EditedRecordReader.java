@@ -6,7 +6,7 @@ import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.Util;
-import io.cusinart.core.internal.schemas.UnknownComponent;
+import io.cusinart.core.serialization.schemas.UnknownComponent;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;

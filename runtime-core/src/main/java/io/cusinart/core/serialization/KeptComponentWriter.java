@@ -3,7 +3,7 @@ package io.cusinart.core.serialization;
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Output;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.schemas.UnknownComponent;
+import io.cusinart.core.serialization.schemas.UnknownComponent;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
-import io.cusinart.core.internal.values.KeyType;
+import io.cusinart.core.settings.values.KeyType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.cusinart.core.shared;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
-import io.cusinart.core.internal.leases.ThinClients;
+import io.cusinart.core.leases.ThinClients;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;

@@ -1,9 +1,9 @@
 package io.cusinart.core.storage;
 
-import io.cusinart.core.datadir.DiskFailure;
-import io.cusinart.core.datadir.DiskSpace;
-import io.cusinart.core.datadir.ExclusiveLock;
-import io.cusinart.core.internal.files.FileOpener;
+import io.cusinart.core.storage.datadir.DiskFailure;
+import io.cusinart.core.storage.datadir.DiskSpace;
+import io.cusinart.core.storage.datadir.ExclusiveLock;
+import io.cusinart.core.storage.files.FileOpener;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -2,10 +2,10 @@ package io.cusinart.core.storage;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cusinart.core.datadir.DiskFailure;
-import io.cusinart.core.datadir.DiskSpace;
-import io.cusinart.core.internal.files.FileOpenException;
-import io.cusinart.core.internal.files.FileOpener;
+import io.cusinart.core.storage.datadir.DiskFailure;
+import io.cusinart.core.storage.datadir.DiskSpace;
+import io.cusinart.core.storage.files.FileOpenException;
+import io.cusinart.core.storage.files.FileOpener;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

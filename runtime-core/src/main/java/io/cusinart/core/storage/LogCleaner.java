@@ -1,7 +1,7 @@
 package io.cusinart.core.storage;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.DiskFailure;
+import io.cusinart.core.storage.datadir.DiskFailure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

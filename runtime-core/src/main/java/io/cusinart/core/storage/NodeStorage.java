@@ -1,13 +1,13 @@
 package io.cusinart.core.storage;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.AtomicFile;
-import io.cusinart.core.datadir.DataDirectory;
-import io.cusinart.core.datadir.DiskFailure;
-import io.cusinart.core.datadir.ExclusiveLock;
 import io.cusinart.core.services.AppendLog;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Storage;
+import io.cusinart.core.storage.datadir.AtomicFile;
+import io.cusinart.core.storage.datadir.DataDirectory;
+import io.cusinart.core.storage.datadir.DiskFailure;
+import io.cusinart.core.storage.datadir.ExclusiveLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.cusinart.core.storage;
 
-import io.cusinart.core.internal.files.FileOpenException;
+import io.cusinart.core.storage.files.FileOpenException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;

@@ -1,9 +1,9 @@
 package io.cusinart.core.storage;
 
-import io.cusinart.core.datadir.DataDirectory;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Storage;
+import io.cusinart.core.storage.datadir.DataDirectory;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

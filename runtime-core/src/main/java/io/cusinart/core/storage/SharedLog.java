@@ -1,8 +1,8 @@
 package io.cusinart.core.storage;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.services.AppendLog;
+import io.cusinart.core.storage.datadir.DiskFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

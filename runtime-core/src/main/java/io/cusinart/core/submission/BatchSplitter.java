@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.Options;
 import io.cusinart.core.protocol.Request;
-import io.cusinart.core.task.PendingElements;
-import io.cusinart.core.task.TaskStateMachine;
+import io.cusinart.core.submission.task.PendingElements;
+import io.cusinart.core.submission.task.TaskStateMachine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.cusinart.core.submission;
 
-import io.cusinart.core.scheduling.WorkerWindows;
+import io.cusinart.core.submission.scheduling.WorkerWindows;
 
 /** The share of one attempt in the outstanding work of its node. */
 record Charge(

@@ -1,8 +1,8 @@
 package io.cusinart.core.submission;
 
-import io.cusinart.core.internal.placement.JobWindow;
-import io.cusinart.core.scheduling.ClusterView;
-import io.cusinart.core.scheduling.WorkerWindows;
+import io.cusinart.core.submission.placement.JobWindow;
+import io.cusinart.core.submission.scheduling.ClusterView;
+import io.cusinart.core.submission.scheduling.WorkerWindows;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;

@@ -1,7 +1,7 @@
 package io.cusinart.core.submission;
 
-import io.cusinart.core.internal.context.StateSession;
-import io.cusinart.core.internal.placement.SubmitterEnvironment;
+import io.cusinart.core.protocol.context.StateSession;
+import io.cusinart.core.submission.placement.SubmitterEnvironment;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;

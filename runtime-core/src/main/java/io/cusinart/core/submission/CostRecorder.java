@@ -1,7 +1,7 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.ComputationCost;
-import io.cusinart.core.scheduling.CostModel;
+import io.cusinart.core.submission.scheduling.CostModel;
 import org.jspecify.annotations.Nullable;
 
 /** Records the run times of tasks in the cost model. Thread-safe. */

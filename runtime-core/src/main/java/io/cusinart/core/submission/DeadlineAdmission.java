@@ -1,8 +1,8 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.core.balancing.ScoredNode;
-import io.cusinart.core.scheduling.CostModel;
-import io.cusinart.core.scheduling.Decision;
+import io.cusinart.core.submission.scheduling.CostModel;
+import io.cusinart.core.submission.scheduling.Decision;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;

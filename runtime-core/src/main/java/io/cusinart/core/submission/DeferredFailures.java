@@ -3,7 +3,7 @@ package io.cusinart.core.submission;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.protocol.Reply.Flaw;
-import io.cusinart.core.task.AttemptResult;
+import io.cusinart.core.submission.task.AttemptResult;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,13 +2,13 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.Options;
-import io.cusinart.core.internal.context.IsolationHeaders;
-import io.cusinart.core.internal.context.JobInput;
 import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.protocol.Origin;
-import io.cusinart.core.scheduling.CostModel;
+import io.cusinart.core.protocol.context.IsolationHeaders;
+import io.cusinart.core.protocol.context.JobInput;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.submission.scheduling.CostModel;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

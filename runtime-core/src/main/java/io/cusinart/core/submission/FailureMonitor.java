@@ -2,17 +2,17 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
-import io.cusinart.core.internal.placement.AvoidedNode;
-import io.cusinart.core.internal.placement.ComputationHealth;
-import io.cusinart.core.internal.placement.FailureKind;
-import io.cusinart.core.internal.placement.FailureStreaks;
-import io.cusinart.core.internal.placement.Lateness;
-import io.cusinart.core.internal.placement.Standing;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
-import io.cusinart.core.scheduling.CostModel;
-import io.cusinart.core.scheduling.WorkerWindows;
-import io.cusinart.core.task.AttemptResult;
+import io.cusinart.core.submission.placement.AvoidedNode;
+import io.cusinart.core.submission.placement.ComputationHealth;
+import io.cusinart.core.submission.placement.FailureKind;
+import io.cusinart.core.submission.placement.FailureStreaks;
+import io.cusinart.core.submission.placement.Lateness;
+import io.cusinart.core.submission.placement.Standing;
+import io.cusinart.core.submission.scheduling.CostModel;
+import io.cusinart.core.submission.scheduling.WorkerWindows;
+import io.cusinart.core.submission.task.AttemptResult;
 import java.util.Collection;
 import java.util.Set;
 

@@ -6,7 +6,7 @@ import io.cusinart.api.internal.TimeoutPlaces;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
-import io.cusinart.core.task.TaskStateMachine;
+import io.cusinart.core.submission.task.TaskStateMachine;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

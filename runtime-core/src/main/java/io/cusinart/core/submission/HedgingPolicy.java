@@ -1,10 +1,10 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.core.balancing.ScoredNode;
-import io.cusinart.core.internal.placement.Lateness;
-import io.cusinart.core.scheduling.CostModel;
-import io.cusinart.core.scheduling.Decision;
-import io.cusinart.core.task.RetryBudget;
+import io.cusinart.core.submission.placement.Lateness;
+import io.cusinart.core.submission.scheduling.CostModel;
+import io.cusinart.core.submission.scheduling.Decision;
+import io.cusinart.core.submission.task.RetryBudget;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

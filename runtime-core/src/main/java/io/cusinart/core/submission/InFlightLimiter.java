@@ -1,7 +1,7 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.core.settings.SubmissionSettings;
-import io.cusinart.core.task.AdaptiveSweep;
+import io.cusinart.core.submission.task.AdaptiveSweep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

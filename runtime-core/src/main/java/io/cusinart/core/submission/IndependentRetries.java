@@ -4,13 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.Options;
 import io.cusinart.api.Receipt;
-import io.cusinart.core.internal.placement.Lateness;
-import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
-import io.cusinart.core.task.AttemptResult;
-import io.cusinart.core.task.TaskAction;
-import io.cusinart.core.task.TaskStateMachine;
+import io.cusinart.core.submission.placement.Lateness;
+import io.cusinart.core.submission.placement.SubmitterEnvironment;
+import io.cusinart.core.submission.task.AttemptResult;
+import io.cusinart.core.submission.task.TaskAction;
+import io.cusinart.core.submission.task.TaskStateMachine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

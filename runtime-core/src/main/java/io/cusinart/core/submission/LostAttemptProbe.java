@@ -2,7 +2,7 @@ package io.cusinart.core.submission;
 
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Request;
-import io.cusinart.core.task.Attempt;
+import io.cusinart.core.submission.task.Attempt;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.cusinart.core.submission;
 
-import io.cusinart.core.scheduling.CopyOnWriteLongMap;
-import io.cusinart.core.scheduling.Outstanding;
+import io.cusinart.core.submission.scheduling.CopyOnWriteLongMap;
+import io.cusinart.core.submission.scheduling.Outstanding;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -1,7 +1,7 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.Progress;
-import io.cusinart.core.task.Attempt;
+import io.cusinart.core.submission.task.Attempt;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;

@@ -2,12 +2,12 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.Target;
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.placement.FailureStreaks.Suspect;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
-import io.cusinart.core.scheduling.RecallPolicy;
-import io.cusinart.core.scheduling.WorkerWindows;
+import io.cusinart.core.submission.placement.FailureStreaks.Suspect;
+import io.cusinart.core.submission.scheduling.RecallPolicy;
+import io.cusinart.core.submission.scheduling.WorkerWindows;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;

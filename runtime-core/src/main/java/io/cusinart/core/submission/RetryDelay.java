@@ -1,7 +1,7 @@
 package io.cusinart.core.submission;
 
-import io.cusinart.core.internal.retries.Backoff;
-import io.cusinart.core.task.TaskAction;
+import io.cusinart.core.submission.task.TaskAction;
+import io.cusinart.core.support.retries.Backoff;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 

@@ -1,10 +1,10 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.context.StateSession;
-import io.cusinart.core.internal.placement.SubmitterEnvironment;
+import io.cusinart.core.protocol.context.StateSession;
 import io.cusinart.core.services.Metrics;
-import io.cusinart.core.task.PauseDetector;
+import io.cusinart.core.submission.placement.SubmitterEnvironment;
+import io.cusinart.core.submission.task.PauseDetector;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

@@ -1,6 +1,6 @@
 package io.cusinart.core.submission;
 
-import io.cusinart.core.internal.placement.SubmitterEnvironment;
+import io.cusinart.core.submission.placement.SubmitterEnvironment;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 

@@ -1,8 +1,8 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.placement.SubmitterEnvironment;
-import io.cusinart.core.task.TaskStateMachine;
+import io.cusinart.core.submission.placement.SubmitterEnvironment;
+import io.cusinart.core.submission.task.TaskStateMachine;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Numbers and creates the tasks of one engine. Thread-safe. */

@@ -1,6 +1,6 @@
 package io.cusinart.core.submission;
 
-import io.cusinart.core.internal.placement.CrashEvidence;
+import io.cusinart.core.submission.placement.CrashEvidence;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

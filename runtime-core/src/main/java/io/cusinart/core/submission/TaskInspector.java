@@ -1,8 +1,8 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.placement.SubmitterEnvironment;
-import io.cusinart.core.task.TaskOutcome;
+import io.cusinart.core.submission.placement.SubmitterEnvironment;
+import io.cusinart.core.submission.task.TaskOutcome;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

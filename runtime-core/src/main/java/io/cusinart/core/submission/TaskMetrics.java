@@ -1,11 +1,11 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.Receipt;
-import io.cusinart.core.internal.placement.AvoidedNode;
-import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.services.Metrics;
-import io.cusinart.core.task.PendingElements;
-import io.cusinart.core.task.TaskOutcome;
+import io.cusinart.core.submission.placement.AvoidedNode;
+import io.cusinart.core.submission.placement.FailureStreaks;
+import io.cusinart.core.submission.task.PendingElements;
+import io.cusinart.core.submission.task.TaskOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.DoubleSupplier;

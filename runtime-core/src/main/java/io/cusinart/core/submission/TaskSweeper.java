@@ -1,6 +1,6 @@
 package io.cusinart.core.submission;
 
-import io.cusinart.core.task.TaskStateMachine;
+import io.cusinart.core.submission.task.TaskStateMachine;
 import java.util.Collection;
 
 /**

@@ -2,9 +2,9 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.TaskId;
 import io.cusinart.api.internal.IsolatedComputation;
-import io.cusinart.core.internal.placement.AvoidedNode;
-import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.submission.placement.AvoidedNode;
+import io.cusinart.core.submission.placement.SubmitterEnvironment;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.SequencedSet;

@@ -1,6 +1,6 @@
 package io.cusinart.core.transport;
 
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.transport.security.TlsIdentity;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;

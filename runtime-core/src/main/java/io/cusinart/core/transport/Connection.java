@@ -1,9 +1,9 @@
 package io.cusinart.core.transport;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.core.settings.PoolSettings;
+import io.cusinart.core.transport.security.PeerIdentity;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

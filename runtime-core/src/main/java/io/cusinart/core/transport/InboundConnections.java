@@ -1,8 +1,8 @@
 package io.cusinart.core.transport;
 
-import io.cusinart.core.security.AuditLog;
-import io.cusinart.core.security.PendingHandshakes;
-import io.cusinart.core.security.RateLimitedLog;
+import io.cusinart.core.transport.security.AuditLog;
+import io.cusinart.core.transport.security.PendingHandshakes;
+import io.cusinart.core.transport.security.RateLimitedLog;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

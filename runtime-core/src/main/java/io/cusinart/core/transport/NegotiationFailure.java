@@ -1,6 +1,6 @@
 package io.cusinart.core.transport;
 
-import io.cusinart.core.security.AllowedAccounts;
+import io.cusinart.core.transport.security.AllowedAccounts;
 import java.util.concurrent.CompletionException;
 
 /** Thrown when a stream could not be opened. */

@@ -1,8 +1,8 @@
 package io.cusinart.core.transport;
 
-import io.cusinart.core.security.AuditLog;
-import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.core.transport.security.AuditLog;
+import io.cusinart.core.transport.security.PeerIdentity;
 import io.netty.buffer.ByteBuf;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.cusinart.core.transport;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.security.AccountGuard;
-import io.cusinart.core.security.AllowedAccounts;
+import io.cusinart.core.transport.security.AccountGuard;
+import io.cusinart.core.transport.security.AllowedAccounts;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

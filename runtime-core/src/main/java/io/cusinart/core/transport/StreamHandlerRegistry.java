@@ -1,8 +1,8 @@
 package io.cusinart.core.transport;
 
-import io.cusinart.core.security.AuditLog;
-import io.cusinart.core.security.PeerIdentity;
-import io.cusinart.core.security.Role;
+import io.cusinart.core.transport.security.AuditLog;
+import io.cusinart.core.transport.security.PeerIdentity;
+import io.cusinart.core.transport.security.Role;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,15 +1,15 @@
 package io.cusinart.core.transport;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.security.AllowedAccounts;
-import io.cusinart.core.security.AuditLog;
-import io.cusinart.core.security.PeerIdentity;
-import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.TransportSettings;
+import io.cusinart.core.transport.security.AllowedAccounts;
+import io.cusinart.core.transport.security.AuditLog;
+import io.cusinart.core.transport.security.PeerIdentity;
+import io.cusinart.core.transport.security.TlsIdentity;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;

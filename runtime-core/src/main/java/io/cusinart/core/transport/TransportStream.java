@@ -1,6 +1,6 @@
 package io.cusinart.core.transport;
 
-import io.cusinart.core.security.PeerIdentity;
+import io.cusinart.core.transport.security.PeerIdentity;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.time.Duration;

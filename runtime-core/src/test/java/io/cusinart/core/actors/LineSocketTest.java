@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
-import io.cusinart.core.security.AllowedAccounts;
+import io.cusinart.core.transport.security.AllowedAccounts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

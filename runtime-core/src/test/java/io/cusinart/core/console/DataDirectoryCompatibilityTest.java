@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.datadir.DataDirectory;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.settings.HostPort;
+import io.cusinart.core.storage.datadir.DataDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.cusinart.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.internal.placement.AdaptiveBatchSize;
+import io.cusinart.core.submission.placement.AdaptiveBatchSize;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package io.cusinart.core.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.Outcome;
-import io.cusinart.core.internal.placement.JobWindow;
+import io.cusinart.core.submission.placement.JobWindow;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;

@@ -6,7 +6,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.placement.JobWindow;
+import io.cusinart.core.submission.placement.JobWindow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

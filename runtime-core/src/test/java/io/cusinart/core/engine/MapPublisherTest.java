@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.Outcome;
-import io.cusinart.core.internal.placement.JobWindow;
+import io.cusinart.core.submission.placement.JobWindow;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.core.execution.MemoryLedger.Activity;
 import io.cusinart.core.execution.MemoryLedger.Claim;
 import io.cusinart.core.execution.MemoryLedger.Verdict;
-import io.cusinart.core.internal.heap.HeapGauge.Reading;
+import io.cusinart.core.support.heap.HeapGauge.Reading;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -2,15 +2,15 @@ package io.cusinart.core.joining;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.internal.introductions.IntroductionReply;
-import io.cusinart.core.internal.introductions.IntroductionReply.Introduced;
-import io.cusinart.core.internal.introductions.IntroductionReply.NoReply;
-import io.cusinart.core.internal.introductions.IntroductionReply.NotRunning;
 import io.cusinart.core.joining.JoinDecision.Form;
 import io.cusinart.core.joining.JoinDecision.GiveUp;
 import io.cusinart.core.joining.JoinDecision.Join;
 import io.cusinart.core.joining.JoinDecision.JoinInput;
 import io.cusinart.core.joining.JoinDecision.Wait;
+import io.cusinart.core.joining.introductions.IntroductionReply;
+import io.cusinart.core.joining.introductions.IntroductionReply.Introduced;
+import io.cusinart.core.joining.introductions.IntroductionReply.NoReply;
+import io.cusinart.core.joining.introductions.IntroductionReply.NotRunning;
 import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.settings.HostPort;
 import java.time.Duration;

@@ -3,13 +3,13 @@ package io.cusinart.core.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.TestSeed;
-import io.cusinart.core.internal.introductions.IntroductionReply;
-import io.cusinart.core.internal.introductions.IntroductionReply.Introduced;
-import io.cusinart.core.internal.introductions.IntroductionReply.NoReply;
 import io.cusinart.core.joining.JoinDecision.Form;
 import io.cusinart.core.joining.JoinDecision.Join;
 import io.cusinart.core.joining.JoinDecision.JoinInput;
 import io.cusinart.core.joining.JoinDecision.JoinIntent;
+import io.cusinart.core.joining.introductions.IntroductionReply;
+import io.cusinart.core.joining.introductions.IntroductionReply.Introduced;
+import io.cusinart.core.joining.introductions.IntroductionReply.NoReply;
 import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.settings.HostPort;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package io.cusinart.core.membership;
 
-import io.cusinart.core.internal.monitoring.Deadlines;
-import io.cusinart.core.internal.monitoring.Evidence;
-import io.cusinart.core.internal.monitoring.MonitoringRing;
-import io.cusinart.core.internal.monitoring.PortState;
-import io.cusinart.core.internal.monitoring.RingMember;
-import io.cusinart.core.internal.monitoring.SwimDetector;
 import io.cusinart.core.membership.ReachabilityGraph.Report;
 import io.cusinart.core.membership.ReachabilityGraph.Vertex;
 import io.cusinart.core.membership.ReachabilityGraph.Vote;
+import io.cusinart.core.membership.monitoring.Deadlines;
+import io.cusinart.core.membership.monitoring.Evidence;
+import io.cusinart.core.membership.monitoring.MonitoringRing;
+import io.cusinart.core.membership.monitoring.PortState;
+import io.cusinart.core.membership.monitoring.RingMember;
+import io.cusinart.core.membership.monitoring.SwimDetector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

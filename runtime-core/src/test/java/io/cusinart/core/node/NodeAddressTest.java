@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.security.NodeIdentity;
-import io.cusinart.core.security.TestAuthority;
-import io.cusinart.core.security.TestAuthority.Order;
-import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.transport.StreamManager;
+import io.cusinart.core.transport.security.NodeIdentity;
+import io.cusinart.core.transport.security.TestAuthority;
+import io.cusinart.core.transport.security.TestAuthority.Order;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

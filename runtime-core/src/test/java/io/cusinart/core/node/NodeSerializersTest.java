@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.cusinart.core.artery.PlainCborSerializer;
 import io.cusinart.core.serialization.WireMessage;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.transport.artery.PlainCborSerializer;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.Map;

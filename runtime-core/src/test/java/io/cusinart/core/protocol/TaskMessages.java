@@ -4,7 +4,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Priority;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.health.LoadReport;
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.transport.MessageReader;

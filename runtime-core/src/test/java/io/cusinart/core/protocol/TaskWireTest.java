@@ -8,7 +8,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Priority;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.TestSeed;
-import io.cusinart.core.internal.context.JobInput;
+import io.cusinart.core.protocol.context.JobInput;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Fuzz;
-import io.cusinart.core.internal.schemas.EditedClassException;
-import io.cusinart.core.internal.schemas.SchemaRegistry;
+import io.cusinart.core.serialization.schemas.EditedClassException;
+import io.cusinart.core.serialization.schemas.SchemaRegistry;
 import io.cusinart.core.settings.NodeSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

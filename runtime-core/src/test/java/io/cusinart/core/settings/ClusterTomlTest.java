@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.internal.blocks.BlockSettings;
-import io.cusinart.core.internal.exceptions.ListedExceptions;
+import io.cusinart.core.serialization.exceptions.ListedExceptions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

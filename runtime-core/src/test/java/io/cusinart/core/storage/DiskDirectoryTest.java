@@ -3,7 +3,7 @@ package io.cusinart.core.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cusinart.core.datadir.ExclusiveLock;
+import io.cusinart.core.storage.datadir.ExclusiveLock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

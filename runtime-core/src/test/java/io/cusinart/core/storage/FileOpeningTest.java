@@ -3,8 +3,8 @@ package io.cusinart.core.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cusinart.core.datadir.ExclusiveLock;
-import io.cusinart.core.internal.files.FileOpenException;
+import io.cusinart.core.storage.datadir.ExclusiveLock;
+import io.cusinart.core.storage.files.FileOpenException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

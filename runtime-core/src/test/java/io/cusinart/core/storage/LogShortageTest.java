@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.files.FileOpenException;
 import io.cusinart.core.services.AppendLog;
+import io.cusinart.core.storage.files.FileOpenException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.DataDirectory;
 import io.cusinart.core.services.AppendLog;
+import io.cusinart.core.storage.datadir.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

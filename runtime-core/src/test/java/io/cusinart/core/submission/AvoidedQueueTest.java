@@ -9,7 +9,7 @@ import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.Payload;
-import io.cusinart.core.task.AttemptResult;
+import io.cusinart.core.submission.task.AttemptResult;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

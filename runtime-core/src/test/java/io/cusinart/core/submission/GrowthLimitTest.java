@@ -5,7 +5,7 @@ import static io.cusinart.core.submission.SteppedSubmitter.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.Target;
-import io.cusinart.core.scheduling.WorkerWindows;
+import io.cusinart.core.submission.scheduling.WorkerWindows;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.SteppedSubmitter.Sent;
-import io.cusinart.core.task.AttemptResult;
+import io.cusinart.core.submission.task.AttemptResult;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,11 +3,11 @@ package io.cusinart.core.submission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.Options;
-import io.cusinart.core.internal.context.StateHeader;
-import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.protocol.context.StateHeader;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.core.serialization.Payload;
 import org.junit.jupiter.api.Test;
 

@@ -9,8 +9,8 @@ import io.cusinart.api.Options;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.SteppedSubmitter.Sent;
-import io.cusinart.core.task.PendingElements;
-import io.cusinart.core.task.TaskOutcome;
+import io.cusinart.core.submission.task.PendingElements;
+import io.cusinart.core.submission.task.TaskOutcome;
 import java.time.Duration;
 import java.util.Set;
 

@@ -3,8 +3,8 @@ package io.cusinart.core.transport;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.security.TestAuthority;
-import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.transport.security.TestAuthority;
+import io.cusinart.core.transport.security.TlsIdentity;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;

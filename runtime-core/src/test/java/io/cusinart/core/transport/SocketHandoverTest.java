@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.core.Fuzz;
-import io.cusinart.core.security.AuditLog;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.core.transport.Peers.RecordingListener;
+import io.cusinart.core.transport.security.AuditLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.security.PeerIdentity;
-import io.cusinart.core.security.TestAuthority;
-import io.cusinart.core.security.TestAuthority.Order;
-import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.PoolSettings;
 import io.cusinart.core.settings.TransportSettings;
 import io.cusinart.core.transport.Peers.RecordingListener;
+import io.cusinart.core.transport.security.PeerIdentity;
+import io.cusinart.core.transport.security.TestAuthority;
+import io.cusinart.core.transport.security.TestAuthority.Order;
+import io.cusinart.core.transport.security.TlsIdentity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -3,7 +3,7 @@ package io.cusinart.testkit.computation;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.code.CodeSettings;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.settings.NodeSettings;

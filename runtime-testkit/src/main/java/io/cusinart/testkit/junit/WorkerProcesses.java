@@ -1,8 +1,8 @@
 package io.cusinart.testkit.junit;
 
-import io.cusinart.core.datadir.TemporaryDirectory;
-import io.cusinart.core.security.AllowedAccounts;
 import io.cusinart.core.settings.HostPort;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
+import io.cusinart.core.transport.security.AllowedAccounts;
 import io.cusinart.testkit.network.ProcessNetwork;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;

@@ -3,10 +3,10 @@ package io.cusinart.testkit.services;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.mailbox.EarlyMessages;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.support.mailbox.EarlyMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,8 +1,8 @@
 package io.cusinart.testkit.services;
 
-import io.cusinart.core.internal.mailbox.SimulatedTime;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.core.support.mailbox.SimulatedTime;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;

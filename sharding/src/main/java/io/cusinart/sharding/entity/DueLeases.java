@@ -1,6 +1,6 @@
 package io.cusinart.sharding.entity;
 
-import io.cusinart.core.internal.retries.Backoff;
+import io.cusinart.core.support.retries.Backoff;
 import io.cusinart.sharding.entity.StoreOperation.LeaseDue;
 import io.cusinart.sharding.entity.StoreOperation.Leased;
 import io.cusinart.sharding.entity.StoreOperation.TaskEnd;

@@ -1,8 +1,8 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.security.RateLimitedLog;
 import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.transport.security.RateLimitedLog;
 import io.cusinart.sharding.entity.StoreOperation.TaskEnd;
 import java.time.Duration;
 import java.util.Objects;

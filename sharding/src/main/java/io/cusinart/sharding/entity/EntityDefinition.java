@@ -1,8 +1,8 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.objects.ImmutabilityCache;
 import io.cusinart.core.records.UnknownComponents;
+import io.cusinart.core.serialization.objects.ImmutabilityCache;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.core.services.Scheduler;

@@ -1,8 +1,8 @@
 package io.cusinart.sharding.entity;
 
-import io.cusinart.core.internal.memory.Allowance;
-import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.node.ActorAccess;
+import io.cusinart.core.node.memory.Allowance;
+import io.cusinart.core.node.memory.NodeMemory;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;

@@ -2,8 +2,8 @@ package io.cusinart.sharding.entity;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.restarts.RestartGuard;
 import io.cusinart.core.node.ActorAccess;
+import io.cusinart.core.node.restarts.RestartGuard;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;

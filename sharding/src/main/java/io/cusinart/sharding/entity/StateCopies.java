@@ -1,8 +1,8 @@
 package io.cusinart.sharding.entity;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.cusinart.core.internal.objects.ImmutabilityCache;
-import io.cusinart.core.internal.objects.ObjectLayouts;
+import io.cusinart.core.serialization.objects.ImmutabilityCache;
+import io.cusinart.core.serialization.objects.ObjectLayouts;
 import io.cusinart.sharding.internal.objects.ObjectSnapshot;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

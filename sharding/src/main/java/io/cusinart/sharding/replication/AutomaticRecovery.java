@@ -1,6 +1,6 @@
 package io.cusinart.sharding.replication;
 
-import io.cusinart.core.internal.seeds.SharedOutage;
+import io.cusinart.core.membership.seeds.SharedOutage;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;

@@ -1,6 +1,6 @@
 package io.cusinart.sharding.replication;
 
-import io.cusinart.core.internal.memory.MemoryReport;
+import io.cusinart.core.node.memory.MemoryReport;
 import io.cusinart.sharding.internal.directory.MemberCondition;
 import io.cusinart.sharding.internal.directory.MemberCondition.Content;
 import io.cusinart.sharding.internal.directory.MemberDirectory;

@@ -1,11 +1,11 @@
 package io.cusinart.sharding.replication;
 
-import static io.cusinart.core.internal.seeds.AddressSurvey.addressesOf;
+import static io.cusinart.core.membership.seeds.AddressSurvey.addressesOf;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.core.internal.seeds.AddressProbe;
-import io.cusinart.core.internal.seeds.AddressSurvey;
+import io.cusinart.core.membership.seeds.AddressProbe;
+import io.cusinart.core.membership.seeds.AddressSurvey;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;

@@ -1,7 +1,7 @@
 package io.cusinart.sharding.replication;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.internal.restarts.RestartGuard;
+import io.cusinart.core.node.restarts.RestartGuard;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

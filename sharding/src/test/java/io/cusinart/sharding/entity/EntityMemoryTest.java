@@ -2,7 +2,7 @@ package io.cusinart.sharding.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.node.memory.NodeMemory;
 import io.cusinart.core.services.Registration;
 import io.cusinart.testkit.services.SimulatedCluster;
 import java.time.Duration;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
-import io.cusinart.core.internal.seeds.AddressProbe;
-import io.cusinart.core.internal.seeds.OutsiderWatch;
+import io.cusinart.core.membership.seeds.AddressProbe;
+import io.cusinart.core.membership.seeds.OutsiderWatch;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;

@@ -4,7 +4,7 @@ import static io.cusinart.sharding.replication.SimulatedDeployment.SHARDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.TestSeed;
-import io.cusinart.core.internal.seeds.SharedOutage;
+import io.cusinart.core.membership.seeds.SharedOutage;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.sharding.replication.SimulatedDeployment.Fault;
 import io.cusinart.testkit.services.SimulatedNode;

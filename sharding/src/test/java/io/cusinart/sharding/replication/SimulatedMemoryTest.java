@@ -2,7 +2,7 @@ package io.cusinart.sharding.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.node.memory.NodeMemory;
 import io.cusinart.testkit.services.SimulatedNode;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

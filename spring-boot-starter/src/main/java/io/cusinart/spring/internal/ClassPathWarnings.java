@@ -1,6 +1,6 @@
 package io.cusinart.spring.internal;
 
-import io.cusinart.core.internal.libraries.LibraryConflicts;
+import io.cusinart.core.records.libraries.LibraryConflicts;
 import java.lang.reflect.AnnotatedElement;
 import java.util.Arrays;
 import java.util.stream.Stream;

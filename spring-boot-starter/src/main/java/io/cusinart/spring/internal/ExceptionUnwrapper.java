@@ -1,8 +1,8 @@
 package io.cusinart.spring.internal;
 
 import io.cusinart.api.RuntimeFailure.ComputationFailed;
-import io.cusinart.core.internal.exceptions.ExceptionCodec;
 import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.serialization.exceptions.ExceptionCodec;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;

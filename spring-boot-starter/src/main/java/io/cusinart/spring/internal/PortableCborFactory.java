@@ -17,7 +17,7 @@ public final class PortableCborFactory extends CBORFactory {
   /** {@link CBORParser#close} reads a constant that came with this minor version. */
   private static final int FIRST_WITH_CONSTANT = 20;
 
-  /** Called by name from {@link io.cusinart.core.internal.libraries.CborFactories}. */
+  /** Called by name from {@link io.cusinart.core.records.libraries.CborFactories}. */
   public PortableCborFactory() {}
 
   @Override

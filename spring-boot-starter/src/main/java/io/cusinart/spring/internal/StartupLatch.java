@@ -1,6 +1,6 @@
 package io.cusinart.spring.internal;
 
-import io.cusinart.core.internal.seeds.SharedOutage;
+import io.cusinart.core.membership.seeds.SharedOutage;
 import io.cusinart.core.services.HealthIssue;
 import java.util.List;
 

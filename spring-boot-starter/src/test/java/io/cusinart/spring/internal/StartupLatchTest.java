@@ -2,7 +2,7 @@ package io.cusinart.spring.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.internal.seeds.SharedOutage;
+import io.cusinart.core.membership.seeds.SharedOutage;
 import io.cusinart.core.services.HealthIssue;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
-import io.cusinart.core.internal.memory.Allowance;
+import io.cusinart.core.node.memory.Allowance;
 import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.cusinart.log.internal.proto.StateProto.Operation;
 import io.cusinart.log.internal.proto.StateProto.Operations;

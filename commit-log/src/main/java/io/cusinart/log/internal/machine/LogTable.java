@@ -1,6 +1,6 @@
 package io.cusinart.log.internal.machine;
 
-import io.cusinart.core.internal.text.ShellWords;
+import io.cusinart.core.support.text.ShellWords;
 import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.cusinart.log.internal.proto.StateProto.Configure;
 import io.cusinart.log.internal.proto.StateProto.LogStatus;

@@ -1,11 +1,11 @@
 package io.cusinart.log.internal.server;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.text.TextDecoder;
-import io.cusinart.core.security.Role;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.core.support.text.TextDecoder;
+import io.cusinart.core.transport.security.Role;
 import io.cusinart.http.HttpCaller;
 import io.cusinart.http.HttpEndpoint;
 import io.cusinart.log.internal.machine.LogFailure;

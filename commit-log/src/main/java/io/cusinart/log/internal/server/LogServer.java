@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
-import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.settings.HostPort;
+import io.cusinart.core.transport.security.TlsIdentity;
 import io.cusinart.http.HttpEndpoint;
 import io.cusinart.http.internal.ClientPort;
 import io.cusinart.log.internal.client.LogConnection;

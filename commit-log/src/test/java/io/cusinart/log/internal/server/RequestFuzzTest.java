@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Fuzz;
-import io.cusinart.core.internal.text.TextDecoder;
+import io.cusinart.core.support.text.TextDecoder;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.proto.StateProto.Chunk;

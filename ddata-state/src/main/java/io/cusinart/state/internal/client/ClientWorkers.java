@@ -2,7 +2,7 @@ package io.cusinart.state.internal.client;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
-import io.cusinart.core.internal.context.StateSession;
+import io.cusinart.core.protocol.context.StateSession;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;

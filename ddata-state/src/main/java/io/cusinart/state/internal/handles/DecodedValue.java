@@ -1,7 +1,7 @@
 package io.cusinart.state.internal.handles;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.schemas.UnknownComponent;
+import io.cusinart.core.serialization.schemas.UnknownComponent;
 import io.cusinart.state.crdt.EncodedValue;
 import java.util.IdentityHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.cusinart.state.internal.handles;
 
-import io.cusinart.core.internal.schemas.UnknownComponent;
+import io.cusinart.core.serialization.schemas.UnknownComponent;
 import io.cusinart.state.internal.handles.RecordFinder.Found;
 import io.cusinart.state.internal.handles.RecordFinder.Position;
 import java.util.ArrayList;

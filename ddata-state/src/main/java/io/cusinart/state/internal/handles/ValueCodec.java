@@ -1,10 +1,10 @@
 package io.cusinart.state.internal.handles;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.schemas.EditedClassException;
-import io.cusinart.core.internal.schemas.EvolvingCodec;
-import io.cusinart.core.internal.schemas.SchemaRegistry;
-import io.cusinart.core.internal.schemas.UnknownComponent;
+import io.cusinart.core.serialization.schemas.EditedClassException;
+import io.cusinart.core.serialization.schemas.EvolvingCodec;
+import io.cusinart.core.serialization.schemas.SchemaRegistry;
+import io.cusinart.core.serialization.schemas.UnknownComponent;
 import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.internal.ElementTag;

@@ -2,7 +2,7 @@ package io.cusinart.state.internal.protocol;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.state.StateOptions;
-import io.cusinart.core.internal.records.PlainMessage;
+import io.cusinart.core.records.plain.PlainMessage;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.RecordCodec;

@@ -2,8 +2,8 @@ package io.cusinart.state.internal.service;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
-import io.cusinart.core.internal.context.StateSession;
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateSession;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;

@@ -1,7 +1,7 @@
 package io.cusinart.state.internal.worker;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.memory.Allowance;
+import io.cusinart.core.node.memory.Allowance;
 import io.cusinart.core.services.HealthIssue;
 import java.time.Duration;
 import java.util.Locale;

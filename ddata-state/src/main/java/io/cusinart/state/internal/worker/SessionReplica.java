@@ -1,7 +1,7 @@
 package io.cusinart.state.internal.worker;
 
-import io.cusinart.core.internal.context.StateSession;
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateSession;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.Metrics;

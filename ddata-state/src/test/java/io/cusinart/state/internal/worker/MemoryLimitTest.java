@@ -3,7 +3,7 @@ package io.cusinart.state.internal.worker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.memory.Allowance;
+import io.cusinart.core.node.memory.Allowance;
 import io.cusinart.core.services.HealthIssue;
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.core.internal.context.StateToken;
+import io.cusinart.core.protocol.context.StateToken;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Registration;

@@ -4,8 +4,8 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.DiskFailure;
-import io.cusinart.core.datadir.DiskSpace;
+import io.cusinart.core.storage.datadir.DiskFailure;
+import io.cusinart.core.storage.datadir.DiskSpace;
 import io.cusinart.files.internal.directory.ChunkId;
 import io.cusinart.files.internal.directory.RefusedException;
 import io.cusinart.files.internal.directory.RefusedException.Reason;

@@ -1,6 +1,6 @@
 package io.cusinart.files.internal.chunks;
 
-import io.cusinart.core.datadir.DiskSpace;
+import io.cusinart.core.storage.datadir.DiskSpace;
 import java.util.Optional;
 
 /**

@@ -3,7 +3,7 @@ package io.cusinart.files.internal.chunks;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.plugins.ServiceLookup;
+import io.cusinart.core.plugins.ServiceLookup;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;

@@ -1,7 +1,7 @@
 package io.cusinart.files.internal.chunks;
 
-import io.cusinart.core.datadir.DiskFailure;
-import io.cusinart.core.internal.files.StallDetector;
+import io.cusinart.core.storage.datadir.DiskFailure;
+import io.cusinart.core.storage.files.StallDetector;
 import io.cusinart.files.internal.directory.ChunkId;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

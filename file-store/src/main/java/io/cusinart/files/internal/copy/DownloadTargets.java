@@ -1,6 +1,6 @@
 package io.cusinart.files.internal.copy;
 
-import io.cusinart.core.internal.files.OutputFile;
+import io.cusinart.core.storage.files.OutputFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.cusinart.files.internal.copy;
 import static java.util.stream.Collectors.toSet;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.files.OutputFile;
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.core.storage.files.OutputFile;
 import io.cusinart.files.ObjectInfo;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.internal.text.NeighbourSource;

@@ -3,8 +3,8 @@ package io.cusinart.files.internal.copy;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.DiskFailure;
-import io.cusinart.core.internal.code.SecretFiles;
+import io.cusinart.core.code.SecretFiles;
+import io.cusinart.core.storage.datadir.DiskFailure;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.DiskFailure;
-import io.cusinart.core.internal.files.OutputFile;
+import io.cusinart.core.storage.datadir.DiskFailure;
+import io.cusinart.core.storage.files.OutputFile;
 import io.cusinart.files.ObjectInfo;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.Split;

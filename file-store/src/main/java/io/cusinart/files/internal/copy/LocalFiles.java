@@ -1,6 +1,6 @@
 package io.cusinart.files.internal.copy;
 
-import io.cusinart.core.internal.code.SecretFiles;
+import io.cusinart.core.code.SecretFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

@@ -1,7 +1,7 @@
 package io.cusinart.files.internal.copy;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.files.OutputFile;
+import io.cusinart.core.storage.files.OutputFile;
 import io.cusinart.files.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;

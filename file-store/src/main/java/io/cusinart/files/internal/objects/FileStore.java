@@ -2,9 +2,9 @@ package io.cusinart.files.internal.objects;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
-import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.core.support.retries.Polling;
 import io.cusinart.files.FilesSettings;
 import io.cusinart.files.internal.chunks.ChunkPeers;
 import io.cusinart.files.internal.chunks.StorageNode;

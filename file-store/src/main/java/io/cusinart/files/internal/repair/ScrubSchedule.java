@@ -2,7 +2,7 @@ package io.cusinart.files.internal.repair;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cusinart.core.datadir.AtomicFile;
+import io.cusinart.core.storage.datadir.AtomicFile;
 import io.cusinart.files.internal.directory.ChunkId;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package io.cusinart.files.internal.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.Stages;
-import io.cusinart.core.datadir.AtomicFile;
+import io.cusinart.core.storage.datadir.AtomicFile;
 import io.cusinart.files.FilesSettings;
 import io.cusinart.files.internal.directory.DirectoryClient;
 import io.cusinart.files.internal.directory.DirectoryCommand.SetKeys;

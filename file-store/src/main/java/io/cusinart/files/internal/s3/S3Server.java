@@ -3,9 +3,9 @@ package io.cusinart.files.internal.s3;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Metrics;
+import io.cusinart.core.transport.security.TlsIdentity;
 import io.cusinart.files.FilesSettings;
 import io.cusinart.files.internal.directory.ChunkLocation;
 import io.cusinart.files.internal.directory.RefusedException;

@@ -3,7 +3,7 @@ package io.cusinart.files.internal.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.text.TextDecoder;
+import io.cusinart.core.support.text.TextDecoder;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashMap;

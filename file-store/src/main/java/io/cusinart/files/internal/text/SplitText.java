@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_32;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.text.TextDecoder;
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.core.support.text.TextDecoder;
 import io.cusinart.files.CsvRecord;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.Split;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.ConfigFactory;
-import io.cusinart.core.datadir.DiskSpace;
+import io.cusinart.core.storage.datadir.DiskSpace;
 import io.cusinart.files.internal.directory.ChunkId;
 import java.io.BufferedReader;
 import java.io.IOException;

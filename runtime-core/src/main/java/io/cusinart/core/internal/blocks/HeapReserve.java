@@ -1,7 +1,7 @@
 package io.cusinart.core.internal.blocks;
 
 import com.sun.management.ThreadMXBean;
-import io.cusinart.core.internal.heap.HeapGauge;
+import io.cusinart.core.support.heap.HeapGauge;
 import java.lang.management.ManagementFactory;
 import java.util.function.BooleanSupplier;
 

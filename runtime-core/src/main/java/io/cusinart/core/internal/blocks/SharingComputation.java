@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.TaskContext;
-import io.cusinart.core.internal.exit.ExitTrap;
 import io.cusinart.core.internal.handles.ResultFormat;
 import io.cusinart.core.serialization.DelegatingComputation;
+import io.cusinart.core.support.exit.ExitTrap;
 
 /**
  * Runs a computation and leaves its result on the worker. Returns a {@link ResultSummary} instead.

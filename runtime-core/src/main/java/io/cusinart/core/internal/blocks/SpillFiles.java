@@ -2,11 +2,11 @@ package io.cusinart.core.internal.blocks;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cusinart.core.datadir.DiskSpace;
-import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.blocks.StoredValue.Chunk;
-import io.cusinart.core.internal.files.PrivateFiles;
 import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.storage.datadir.DiskSpace;
+import io.cusinart.core.storage.datadir.TemporaryDirectory;
+import io.cusinart.core.storage.files.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.FileOutputStream;

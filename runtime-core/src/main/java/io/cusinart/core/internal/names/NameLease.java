@@ -2,7 +2,7 @@ package io.cusinart.core.internal.names;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.names.NameStore.Owner;
-import io.cusinart.core.internal.retries.Polling;
+import io.cusinart.core.support.retries.Polling;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
-import io.cusinart.core.internal.context.AncestorKeys;
+import io.cusinart.core.protocol.context.AncestorKeys;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
 import java.time.Duration;

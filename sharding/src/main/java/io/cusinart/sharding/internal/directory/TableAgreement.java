@@ -1,6 +1,6 @@
 package io.cusinart.sharding.internal.directory;
 
-import io.cusinart.core.internal.seeds.OutsiderWatch;
+import io.cusinart.core.membership.seeds.OutsiderWatch;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;

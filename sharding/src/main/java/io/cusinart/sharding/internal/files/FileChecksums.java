@@ -1,6 +1,6 @@
 package io.cusinart.sharding.internal.files;
 
-import io.cusinart.core.datadir.DiskFailure;
+import io.cusinart.core.storage.datadir.DiskFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.cusinart.sharding.internal.files;
 
-import io.cusinart.core.internal.files.FileOpenException;
 import io.cusinart.core.storage.Disk;
+import io.cusinart.core.storage.files.FileOpenException;
 import io.cusinart.sharding.ShardFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;

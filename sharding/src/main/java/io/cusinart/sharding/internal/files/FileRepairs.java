@@ -1,7 +1,7 @@
 package io.cusinart.sharding.internal.files;
 
-import io.cusinart.core.internal.retries.Backoff;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.core.support.retries.Backoff;
 import io.cusinart.sharding.DiskStateMachine;
 import io.cusinart.sharding.internal.protocol.FileCheck;
 import java.io.IOException;

@@ -2,13 +2,13 @@ package io.cusinart.sharding.internal.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cusinart.core.internal.objects.ImmutabilityCache;
-import io.cusinart.core.internal.objects.ObjectLayout;
-import io.cusinart.core.internal.objects.ObjectLayout.Fixed;
-import io.cusinart.core.internal.objects.ObjectLayout.Flat;
-import io.cusinart.core.internal.objects.ObjectLayout.Holder;
-import io.cusinart.core.internal.objects.ObjectLayout.Leaf;
-import io.cusinart.core.internal.objects.ObjectLayouts;
+import io.cusinart.core.serialization.objects.ImmutabilityCache;
+import io.cusinart.core.serialization.objects.ObjectLayout;
+import io.cusinart.core.serialization.objects.ObjectLayout.Fixed;
+import io.cusinart.core.serialization.objects.ObjectLayout.Flat;
+import io.cusinart.core.serialization.objects.ObjectLayout.Holder;
+import io.cusinart.core.serialization.objects.ObjectLayout.Leaf;
+import io.cusinart.core.serialization.objects.ObjectLayouts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;

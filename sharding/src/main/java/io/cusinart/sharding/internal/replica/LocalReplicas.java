@@ -1,8 +1,8 @@
 package io.cusinart.sharding.internal.replica;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.services.Registration;
+import io.cusinart.core.storage.datadir.DiskFailure;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.internal.directory.ShardTable;
 import io.cusinart.sharding.internal.directory.TableAgreement;

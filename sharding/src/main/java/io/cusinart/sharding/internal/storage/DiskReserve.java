@@ -1,6 +1,6 @@
 package io.cusinart.sharding.internal.storage;
 
-import io.cusinart.core.datadir.DiskSpace;
+import io.cusinart.core.storage.datadir.DiskSpace;
 
 /**
  * The free space of a disk, and the part of it that new data must leave for deletions and

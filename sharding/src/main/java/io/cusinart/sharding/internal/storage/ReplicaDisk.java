@@ -1,16 +1,16 @@
 package io.cusinart.sharding.internal.storage;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.DiskFailure;
-import io.cusinart.core.datadir.DiskSpace;
-import io.cusinart.core.internal.files.StallDetector;
-import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.node.memory.NodeMemory;
 import io.cusinart.core.services.AppendLog;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.core.services.Storage;
 import io.cusinart.core.storage.Disk;
 import io.cusinart.core.storage.DiskAccess;
+import io.cusinart.core.storage.datadir.DiskFailure;
+import io.cusinart.core.storage.datadir.DiskSpace;
+import io.cusinart.core.storage.files.StallDetector;
 import io.cusinart.sharding.raft.RaftSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;

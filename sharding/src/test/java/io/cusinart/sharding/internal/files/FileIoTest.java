@@ -3,8 +3,8 @@ package io.cusinart.sharding.internal.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cusinart.core.internal.files.FileOpenException;
 import io.cusinart.core.storage.MemoryDisk;
+import io.cusinart.core.storage.files.FileOpenException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.datadir.DataDirectory;
 import io.cusinart.core.storage.Disk;
 import io.cusinart.core.storage.MemoryDisk;
 import io.cusinart.core.storage.NodeStorage;
+import io.cusinart.core.storage.datadir.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.cusinart.sharding.internal.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.cusinart.core.internal.objects.ImmutabilityCache;
+import io.cusinart.core.serialization.objects.ImmutabilityCache;
 import io.cusinart.sharding.internal.objects.ObjectSnapshotTest.Box;
 import io.cusinart.sharding.internal.objects.ObjectSnapshotTest.Change;
 import java.lang.management.ManagementFactory;

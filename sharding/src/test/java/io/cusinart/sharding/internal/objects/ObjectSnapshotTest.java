@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.cusinart.core.internal.objects.ImmutabilityCache;
+import io.cusinart.core.serialization.objects.ImmutabilityCache;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -1,0 +1,205 @@
+package io.cusinart.core.code;
+
+import io.cusinart.api.Outcome;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.program.ProgramEnvironment;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.core.transport.security.AuditLog;
+import io.cusinart.core.transport.security.PeerIdentity;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+
+/**
+ * The worker's side of code shipping: selects the classes for the tasks of each client, by one
+ * {@link BuildNegotiation} per client. Thread-safe.
+ */
+public final class BuildSelector {
+  /** Time for which a failure is repeated to further tasks before the next negotiation. */
+  private static final Duration FAILURE_LIFETIME = Duration.ofSeconds(2);
+
+  /** Longest delay of a first task for a comparison that can only lead to a warning. */
+  private static final long MAX_COMPARISON_MILLIS = 2_000;
+
+  private static final int MAX_ATTEMPTS = 3;
+
+  /** A low limit for shipped builds must not keep a worker from reading its own class folders. */
+  private static final long MIN_OWN_FOLDER_LIMIT = 64L << 20;
+
+  /**
+   * The collaborators of a selector.
+   *
+   * @param identities returns the identity of a client in a protocol, once it has answered a call
+   * @param environments asks a program for the values that it passes to its tasks; blocks
+   */
+  public record Parts(
+      KernelServices kernel,
+      CodeSettings settings,
+      BuildLoader loader,
+      boolean tls,
+      Function<PeerId, Optional<PeerIdentity>> identities,
+      AuditLog audit,
+      LongFunction<ProgramEnvironment> environments) {}
+
+  private record Key(long program, long stamp) {}
+
+  /** The name of the protocol, for {@link Parts#identities}. */
+  public static final String PROTOCOL = "cusinart-code";
+
+  private final Parts parts;
+  private final LocalBuild own;
+  private final long ownSource;
+  private final BuildRelay relay;
+  private final PeerClient<CodeMessage, CodeMessage> peers;
+  private final Map<Key, CompletableFuture<BuildChoice>> choices = new ConcurrentHashMap<>();
+  private volatile LongPredicate kept = _ -> false;
+
+  /** Starts the selector of a worker with this class path. */
+  public BuildSelector(Parts parts, ClassPath classPath) {
+    this.parts = parts;
+    this.own =
+        new LocalBuild(
+            classPath, Math.max(parts.settings().maxBuildBytes(), MIN_OWN_FOLDER_LIMIT), false);
+    this.ownSource = UnshippedClasses.stampOf(classPath.loader());
+    this.relay = new BuildRelay(parts.loader());
+    this.peers = parts.kernel().peers().register(CodeMessage.PROTOCOL, this::onRequest);
+    parts.loader().onUnload(() -> choices.values().removeIf(BuildSelector::isRetired));
+    var _ =
+        parts
+            .kernel()
+            .membership()
+            .onChange(view ->
+                choices
+                    .keySet()
+                    .removeIf(
+                        key -> view.member(key.program()).isEmpty() && !kept.test(key.program())));
+    var _ =
+        parts.kernel().membership().onChange(new PeerBuilds(parts.kernel(), own, peers)::onMembers);
+  }
+
+  /** Sets the test for the ended programs whose tasks may still arrive. It must not block. */
+  public void keepChoicesOf(LongPredicate programs) {
+    kept = programs;
+  }
+
+  private static boolean isRetired(CompletableFuture<BuildChoice> choice) {
+    LoadedBuild build = choice.state() == Future.State.SUCCESS ? choice.resultNow().build() : null;
+    return build != null && build.isRetired();
+  }
+
+  private CompletionStage<CodeMessage> onRequest(PeerId from, CodeMessage request) {
+    if (request instanceof CodeMessage.Read read) {
+      return relay.answer(read);
+    }
+    if (request instanceof CodeMessage.GetDigest(long stamp, _, long source) && source != 0) {
+      return CompletableFuture.completedStage(
+          stamp == own.stamp() && source == ownSource
+              ? new CodeMessage.Done()
+              : new CodeMessage.Digest(Map.of()));
+    }
+    if (request instanceof CodeMessage.GetDigest(long stamp, _, _)) {
+      return CompletableFuture.supplyAsync(
+          () -> PeerBuilds.answer(own, stamp), parts.kernel().scheduler()::execute);
+    }
+    if (request instanceof CodeMessage.Announce(long stamp) && stamp != own.stamp()) {
+      var _ = choiceOf(new Key(from.incarnation(), stamp));
+    }
+    return CompletableFuture.completedStage(new CodeMessage.Done());
+  }
+
+  /**
+   * Returns the classes for a task, whose build the caller must release. Blocks during a
+   * negotiation, while other tasks may use the body's slot.
+   *
+   * @throws TaskRefusedException if the worker cannot run the task
+   */
+  public BuildChoice acquire(long program, long stamp, CallingBody body) {
+    if (stamp == own.stamp()) {
+      return BuildChoice.OWN;
+    }
+    var key = new Key(program, stamp);
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      CompletableFuture<BuildChoice> pending = choiceOf(key);
+      BuildChoice choice = await(pending, body);
+      LoadedBuild build = choice.build();
+      if (build == null || build.tryAcquireForTask()) {
+        return choice;
+      }
+      choices.remove(key, pending);
+    }
+    throw new TaskRefusedException(
+        Outcome.Reason.QUEUE_FULL,
+        "other builds have displaced this one; run fewer programs at once");
+  }
+
+  private static BuildChoice await(CompletableFuture<BuildChoice> pending, CallingBody body) {
+    if (pending.isDone()) {
+      return Stages.join(pending);
+    }
+    body.releaseSlot();
+    try {
+      return Stages.join(pending);
+    } finally {
+      body.reclaimSlot();
+    }
+  }
+
+  private CompletableFuture<BuildChoice> choiceOf(Key key) {
+    CompletableFuture<BuildChoice> known = choices.get(key);
+    if (known != null) {
+      return known;
+    }
+    var choice = new CompletableFuture<BuildChoice>();
+    known = choices.putIfAbsent(key, choice);
+    if (known != null) {
+      return known;
+    }
+    if (!parts.settings().shipping()) {
+      var _ =
+          choice.completeOnTimeout(BuildChoice.OWN, MAX_COMPARISON_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    // A thread of its own, because the cancellation of one task must not interrupt the transfer.
+    Thread.ofVirtual().name("cusinart-code").start(() -> negotiate(key, choice));
+    return choice;
+  }
+
+  private void negotiate(Key key, CompletableFuture<BuildChoice> choice) {
+    try {
+      PeerId client =
+          parts
+              .kernel()
+              .membership()
+              .now()
+              .member(key.program())
+              .orElseThrow(() ->
+                  new RuntimeFailure.Unavailable(
+                      "it is not a member of the cluster", FAILURE_LIFETIME));
+      choice.complete(new BuildNegotiation(parts, peers, relay, client, key.stamp()).run(own));
+    } catch (RuntimeException | Error failed) { // the waiting tasks need an answer in any case
+      if (parts.settings().shipping()) {
+        choice.completeExceptionally(
+            failed instanceof TaskRefusedException
+                ? failed
+                : new TaskRefusedException(
+                    "the build cannot be fetched from the program: " + failed.getMessage()));
+        var _ =
+            parts.kernel().scheduler().after(FAILURE_LIFETIME, () -> choices.remove(key, choice));
+      } else {
+        choice.complete(BuildChoice.OWN);
+      }
+    }
+  }
+}

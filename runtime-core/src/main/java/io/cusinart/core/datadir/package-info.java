@@ -1,5 +1,0 @@
-/** The data directory of a node: its identity, its lock, and small files that survive crashes. */
-@NullMarked
-package io.cusinart.core.datadir;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Commands of built-in services that need their caller's identity, binary data, or all workers. */
-@NullMarked
-package io.cusinart.core.internal.admin;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Finds a cluster and prepares the settings with which a program connects to it. */
-@NullMarked
-package io.cusinart.core.internal.client;
-
-import org.jspecify.annotations.NullMarked;

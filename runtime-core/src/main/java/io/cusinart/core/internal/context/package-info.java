@@ -1,5 +1,0 @@
-/** Carries the context of a submitting thread to its tasks. */
-@NullMarked
-package io.cusinart.core.internal.context;
-
-import org.jspecify.annotations.NullMarked;

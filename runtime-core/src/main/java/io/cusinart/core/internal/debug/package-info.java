@@ -1,5 +1,0 @@
-/** The output of tasks, the recordings of failed tasks, and the stacks of running ones. */
-@NullMarked
-package io.cusinart.core.internal.debug;
-
-import org.jspecify.annotations.NullMarked;

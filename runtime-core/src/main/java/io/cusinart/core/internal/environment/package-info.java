@@ -1,5 +1,0 @@
-/** The system properties and environment variables that shipped code sees on a worker. */
-@NullMarked
-package io.cusinart.core.internal.environment;
-
-import org.jspecify.annotations.NullMarked;

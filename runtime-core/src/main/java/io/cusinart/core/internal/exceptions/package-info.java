@@ -1,5 +1,0 @@
-/** Carries the exceptions of tasks to their submitters as objects of their own classes. */
-@NullMarked
-package io.cusinart.core.internal.exceptions;
-
-import org.jspecify.annotations.NullMarked;

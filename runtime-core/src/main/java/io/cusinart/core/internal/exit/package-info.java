@@ -1,5 +1,0 @@
-/** Handles the calls and signals that would end the JVM of a node. */
-@NullMarked
-package io.cusinart.core.internal.exit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The faults of nodes that stay alive: which failures of a task they may cause, and how operators
- * learn of them.
- */
-@NullMarked
-package io.cusinart.core.internal.faults;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** File operations that several modules share. Not part of the API. */
-@NullMarked
-package io.cusinart.core.internal.files;
-
-import org.jspecify.annotations.NullMarked;

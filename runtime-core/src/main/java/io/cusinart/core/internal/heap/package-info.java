@@ -1,5 +1,0 @@
-/** Measurements of this JVM's heap and of its garbage collector. */
-@NullMarked
-package io.cusinart.core.internal.heap;
-
-import org.jspecify.annotations.NullMarked;

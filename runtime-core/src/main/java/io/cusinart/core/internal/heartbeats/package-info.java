@@ -1,5 +1,0 @@
-/** Exchanges heartbeats between members, and passes the resulting reports to Pekko's membership. */
-@NullMarked
-package io.cusinart.core.internal.heartbeats;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The probe by which a node finds out what runs at an address outside its cluster. */
-@NullMarked
-package io.cusinart.core.internal.introductions;
-
-import org.jspecify.annotations.NullMarked;

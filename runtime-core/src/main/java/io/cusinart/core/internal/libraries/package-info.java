@@ -1,5 +1,0 @@
-/** Conflicts between the libraries of the runtime and those of an application. */
-@NullMarked
-package io.cusinart.core.internal.libraries;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The owner's side of shared results: where they are, which tasks need them, and how to compute
- * them again. {@code ResultGraph} decides, and {@code OwnedResults} acts.
- */
-@NullMarked
-package io.cusinart.core.internal.lineage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Queues of messages that need no actor system: mailboxes, whose components handle one message at a
- * time, and a queue that holds messages while a channel is closed. Only {@code PekkoDispatcher}
- * uses Pekko.
- */
-@NullMarked
-package io.cusinart.core.internal.mailbox;
-
-import org.jspecify.annotations.NullMarked;

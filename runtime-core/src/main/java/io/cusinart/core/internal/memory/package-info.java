@@ -1,8 +1,0 @@
-/**
- * The memory budget for the stored data of a node's services, and its exchange between nodes. Not
- * part of the API.
- */
-@NullMarked
-package io.cusinart.core.internal.memory;
-
-import org.jspecify.annotations.NullMarked;

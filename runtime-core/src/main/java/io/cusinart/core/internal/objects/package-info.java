@@ -1,5 +1,0 @@
-/** Inspects the structure of users' objects, and finds the immutable ones. Not part of the API. */
-@NullMarked
-package io.cusinart.core.internal.objects;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The record that a submitter keeps of failed and overdue attempts. The classes are pure. */
-@NullMarked
-package io.cusinart.core.internal.placement;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Starts the plugins of a node, and keeps the objects that they provide. {@link
- * io.cusinart.core.internal.plugins.PluginCatalog} decides which plugins start, and {@link
- * io.cusinart.core.internal.plugins.PluginHost} starts them. Not part of the API.
- */
-@NullMarked
-package io.cusinart.core.internal.plugins;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Connects code shipping, task output and debugging to the tasks of a worker or a client. */
-@NullMarked
-package io.cusinart.core.internal.programs;
-
-import org.jspecify.annotations.NullMarked;

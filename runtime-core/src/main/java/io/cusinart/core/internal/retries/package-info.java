@@ -1,5 +1,0 @@
-/** The delays and the loop of operations that are tried again. */
-@NullMarked
-package io.cusinart.core.internal.retries;
-
-import org.jspecify.annotations.NullMarked;

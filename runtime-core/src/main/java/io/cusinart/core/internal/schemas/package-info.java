@@ -1,5 +1,0 @@
-/** Lets a service that stores users' objects read those of other versions of their classes. */
-@NullMarked
-package io.cusinart.core.internal.schemas;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Runs the system's {@code ssh}, for commands on hosts and for tunnels to their nodes. */
-@NullMarked
-package io.cusinart.core.internal.ssh;
-
-import org.jspecify.annotations.NullMarked;

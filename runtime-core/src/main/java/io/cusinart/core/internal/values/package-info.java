@@ -1,5 +1,0 @@
-/** The syntax of the values of settings, which configuration files and the console share. */
-@NullMarked
-package io.cusinart.core.internal.values;
-
-import org.jspecify.annotations.NullMarked;

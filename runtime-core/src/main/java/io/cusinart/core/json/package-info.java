@@ -1,5 +1,0 @@
-/** Values as the JSON that people type and read. */
-@NullMarked
-package io.cusinart.core.json;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,25 @@
+package io.cusinart.core.operator.history;
+
+import java.util.Objects;
+
+/**
+ * One input of an attempt, and how long it has run. Immutable.
+ *
+ * @param task the id of the input's own task, also if it has run in a batch
+ * @param job the name of its job; empty if that is unknown, or there is none
+ * @param input a name such as {@code input 7} or {@code partition 7}; empty without a job
+ * @param micros 0 while the input runs
+ * @param jobId the id of its job; empty if that is unknown, or there is none
+ */
+public record InputTime(String task, String job, String input, long micros, String jobId) {
+
+  /** Accepts the reply of a worker of the previous release, which names no id. */
+  public InputTime {
+    jobId = Objects.requireNonNullElse(jobId, "");
+  }
+
+  /** Creates an input without the id of a job. */
+  public InputTime(String task, String job, String input, long micros) {
+    this(task, job, input, micros, "");
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * The HTTP endpoints {@code /live} and {@code /ready} for probes of orchestrators and load
- * balancers, and {@code /metrics} for Prometheus.
- */
-@NullMarked
-package io.cusinart.core.probes;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,9 @@
+/**
+ * The way to an executor while no channel to it is open. A member sends actor messages over Artery,
+ * which is also how it finds the executors of workers without channels. A thin client waits for the
+ * channel.
+ */
+@NullMarked
+package io.cusinart.core.submission.fallback;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,174 @@
+package io.cusinart.core.transport.security;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.settings.HostPort;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.transport.security.SocketTable.Ends;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.nio.file.FileSystems;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The accounts of this machine that may use a port which has no other authentication: that of this
+ * process, root, and those of {@code cusinart.node.allowed-accounts}. Thread-safe.
+ *
+ * <p>The kernel tells which account owns the other end of a loopback connection, so a client sends
+ * no credentials. Only Linux does so; other systems admit every account.
+ */
+public final class AllowedAccounts {
+
+  /** The name of the setting, which every refusal of an account mentions. */
+  public static final String SETTING = "node.allowed-accounts";
+
+  private static final Logger LOG = LoggerFactory.getLogger(AuditLog.LOGGER);
+  private static final long ROOT = 0;
+
+  private final List<UserPrincipal> others;
+  private final long own = SocketTable.isAvailable() ? SocketTable.ownUserId() : ROOT;
+  private final AuditLog audit = new AuditLog();
+  private final AtomicBoolean hasLoggedUnknown = new AtomicBoolean();
+
+  private AllowedAccounts(List<UserPrincipal> others) {
+    this.others = others;
+  }
+
+  /** Returns only the account of this process, and root. */
+  public static AllowedAccounts own() {
+    return new AllowedAccounts(List.of());
+  }
+
+  /**
+   * Returns the accounts that may use a node with these settings.
+   *
+   * @throws RuntimeFailure.Invalid if one does not exist
+   */
+  public static AllowedAccounts of(NodeSettings settings) {
+    return new AllowedAccounts(
+        settings.kernel().cluster().allowedAccounts().stream()
+            .map(name -> find(name).orElseThrow(() -> noSuchAccount(name)))
+            .toList());
+  }
+
+  /** Returns the accounts that may use this node. */
+  public static AllowedAccounts of(KernelServices node) {
+    return node.findService(AllowedAccounts.class).orElseGet(AllowedAccounts::own);
+  }
+
+  private static RuntimeFailure noSuchAccount(String name) {
+    return new RuntimeFailure.Invalid(
+        "cusinart.%s has [%s], which is not an account of this machine; use a name or a user ID that `id` prints"
+            .formatted(SETTING, name));
+  }
+
+  /** Finds an account by its name or user ID. */
+  private static Optional<UserPrincipal> find(String name) {
+    try {
+      return Optional.of(
+          FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(name));
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Tests if a process of another account listens at the port of one of these addresses. Blocks.
+   */
+  public static boolean isAnyForeign(List<String> addresses) {
+    Set<Integer> ports =
+        addresses.stream()
+            .flatMap(each -> HostPort.parse(each).stream())
+            .map(HostPort::port)
+            .collect(Collectors.toSet());
+    return SocketTable.listenersAt(ports).anyMatch(row -> row.userId() != SocketTable.ownUserId());
+  }
+
+  /**
+   * Tests if the clients of a port at this address are checked. A port that other machines can
+   * reach has been opened to everybody on purpose.
+   */
+  public static boolean appliesTo(SocketAddress listening) {
+    return SocketTable.isAvailable()
+        && listening instanceof InetSocketAddress address
+        && address.getAddress().isLoopbackAddress();
+  }
+
+  /**
+   * Checks the client of an accepted connection, and logs a refusal. Blocks for some milliseconds.
+   *
+   * @return the reason why it is refused; empty if it may be served
+   */
+  public Optional<String> refusalOf(Socket accepted) {
+    if (!SocketTable.isAvailable()) {
+      return Optional.empty();
+    }
+    SocketAddress listening = accepted.getLocalSocketAddress();
+    var client = new Ends(accepted.getRemoteSocketAddress(), listening);
+    Long userId = ownersOf(Set.of(client)).get(client);
+    if (userId != null) {
+      return allows(userId) ? Optional.empty() : Optional.of(refuse(userId, listening));
+    }
+    if (hasInput(accepted)) {
+      logUnknown(listening);
+    }
+    return Optional.of("the account of this client could not be determined");
+  }
+
+  /** Tests if {@link #refusalOf} finds no reason to refuse a connection. */
+  public boolean admits(Socket accepted) {
+    return refusalOf(accepted).isEmpty();
+  }
+
+  private static boolean hasInput(Socket socket) {
+    try {
+      return socket.getInputStream().available() > 0;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /** Returns the user IDs of the clients that are known. Blocks. */
+  Map<Ends, Long> ownersOf(Set<Ends> clients) {
+    try {
+      return SocketTable.ownersOf(clients);
+    } catch (UncheckedIOException failed) {
+      audit.refused("a connection", "a client whose account is unknown", failed.toString());
+      return Map.of();
+    }
+  }
+
+  /** Tests if this account may use the ports. May block while the account is looked up. */
+  boolean allows(long userId) {
+    return userId == own
+        || userId == ROOT
+        || (!others.isEmpty() && find(Long.toString(userId)).filter(others::contains).isPresent());
+  }
+
+  /** Logs the refusal of an account, and returns the message for its client. */
+  String refuse(long userId, SocketAddress listening) {
+    audit.refused("user ID " + userId, "a connection at " + listening, "it is not in " + SETTING);
+    return "this port belongs to another account (user ID %s); use a cluster of your own, or ask its owner to add your user ID %s to %s"
+        .formatted(own, userId, SETTING);
+  }
+
+  /** Logs the first client that has sent a request, and whose account is unknown. */
+  void logUnknown(SocketAddress listening) {
+    if (!hasLoggedUnknown.getAndSet(true)) {
+      LOG.warn(
+          "A request at [{}] was refused, because its client had closed the connection before its account could be read; a client must wait for its reply. Further occurrences are not logged",
+          listening);
+    }
+  }
+}
