@@ -13,7 +13,7 @@
   <description>Child JVMs, and relays between them, for the command and for tests.</description>
 
   <properties>
-    <module.name>io.cusinart.testkit.process</module.name>
+    <module.name>io.cusinart.process</module.name>
     <skipTests>${skip.core.tests}</skipTests>
   </properties>
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.benchmarks.overload.Overload;
 import io.cusinart.benchmarks.overload.OverloadReport;
-import io.cusinart.testkit.process.ProcessFailure;
+import io.cusinart.process.ProcessFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.FreePorts;
+import io.cusinart.process.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

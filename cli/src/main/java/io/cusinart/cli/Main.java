@@ -7,10 +7,8 @@ import io.cusinart.cli.admin.EntitiesCommand;
 import io.cusinart.cli.admin.EventsCommand;
 import io.cusinart.cli.admin.FilesCommand;
 import io.cusinart.cli.admin.HealCommand;
-import io.cusinart.cli.admin.HotspotsCommand;
 import io.cusinart.cli.admin.JobsCommand;
 import io.cusinart.cli.admin.LogsCommand;
-import io.cusinart.cli.admin.ProgramHotspots;
 import io.cusinart.cli.admin.ReplayCommand;
 import io.cusinart.cli.admin.RestartCommand;
 import io.cusinart.cli.admin.ResultsCommand;
@@ -29,6 +27,7 @@ import io.cusinart.cli.demo.DemoCommand;
 import io.cusinart.cli.drill.DrillCommand;
 import io.cusinart.cli.hosts.DownCommand;
 import io.cusinart.cli.hosts.OpenDashboardCommand;
+import io.cusinart.cli.hotspots.HotspotsCommand;
 import io.cusinart.cli.kvs.KvsCommand;
 import io.cusinart.cli.log.LogCommand;
 import io.cusinart.cli.logging.StallTolerantOutput;
@@ -45,10 +44,10 @@ import io.cusinart.cli.terminal.Terminals;
 import io.cusinart.cli.up.DirectoryInUseException;
 import io.cusinart.cli.up.UpCommand;
 import io.cusinart.core.code.CommonPoolThreads;
-import io.cusinart.core.membership.monitoring.NodeVersion;
 import io.cusinart.core.operator.debug.TaskStreams;
 import io.cusinart.core.settings.WrongSettingsException;
-import io.cusinart.testkit.process.ProcessFailure;
+import io.cusinart.core.support.NodeVersion;
+import io.cusinart.process.ProcessFailure;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -182,10 +181,7 @@ public final class Main implements Runnable {
     // An argument that begins with @ is plain text, or a file that the subcommand itself reads.
     line.setExpandAtFiles(false);
     Optional.ofNullable(line.getSubcommands().get("submit"))
-        .ifPresent(submit -> {
-          submit.setStopAtPositional(true);
-          submit.<SubmitCommand>getCommand().setProfilers(ProgramHotspots::new);
-        });
+        .ifPresent(submit -> submit.setStopAtPositional(true));
     Optional<String> broken =
         Arrays.stream(args).filter(each -> each.contains("\uFFFD")).findFirst();
     if (broken.isPresent()) {

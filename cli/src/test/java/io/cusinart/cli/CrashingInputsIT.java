@@ -3,7 +3,7 @@ package io.cusinart.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.cli.up.NodeStatus;
-import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.process.JavaProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

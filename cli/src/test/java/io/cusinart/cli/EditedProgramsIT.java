@@ -2,7 +2,7 @@ package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.process.JavaProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.cusinart.testkit.process.FreePorts;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ProcessGroup;
+import io.cusinart.process.FreePorts;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.JavaProcess;
+import io.cusinart.process.ProcessGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

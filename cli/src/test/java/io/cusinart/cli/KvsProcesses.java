@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ProcessGroup;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.JavaProcess;
+import io.cusinart.process.ProcessGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

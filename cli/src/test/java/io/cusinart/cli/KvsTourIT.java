@@ -2,8 +2,8 @@ package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.testkit.process.FreePorts;
-import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.process.FreePorts;
+import io.cusinart.process.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

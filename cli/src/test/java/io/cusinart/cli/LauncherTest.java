@@ -3,7 +3,7 @@ package io.cusinart.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.cli.options.JvmTuning;
-import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.process.JavaCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -9,7 +9,7 @@ import io.cusinart.cli.console.CtlCommand;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.cli.up.NodeProcessCommands;
 import io.cusinart.core.console.ConfigurationView;
-import io.cusinart.core.membership.monitoring.NodeVersion;
+import io.cusinart.core.support.NodeVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

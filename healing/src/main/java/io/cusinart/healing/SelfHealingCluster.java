@@ -8,7 +8,7 @@ import io.cusinart.core.console.LiveSetting;
 import io.cusinart.core.console.RecordConfigurator;
 import io.cusinart.core.health.HealthReports;
 import io.cusinart.core.node.NodeControl;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;

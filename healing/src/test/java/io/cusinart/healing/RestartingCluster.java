@@ -6,7 +6,7 @@ import io.cusinart.core.node.restarts.RestartService;
 import io.cusinart.core.node.restarts.RestartStatus;
 import io.cusinart.core.node.restarts.RestartableWorker;
 import io.cusinart.core.node.restarts.SupervisedProcess;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.testkit.services.SimulatedNode;

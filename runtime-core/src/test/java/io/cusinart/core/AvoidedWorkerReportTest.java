@@ -7,7 +7,7 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.JobOptions;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.operator.OperatorClient;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.submission.faults.WorkerFailures;

@@ -2,8 +2,8 @@ package io.cusinart.core;
 
 import io.cusinart.api.TaskId;
 import io.cusinart.core.operator.OperatorClient;
-import io.cusinart.core.operator.debug.CommandJson;
 import io.cusinart.core.operator.debug.ReplayCommands;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 

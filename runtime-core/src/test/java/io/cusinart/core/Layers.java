@@ -40,7 +40,7 @@ final class Layers extends ArchCondition<JavaClass> {
               "serialization", "storage", "transport", "transport.artery", "membership.monitoring"),
           Set.of("membership.seeds"),
           Set.of("transport.security", "storage.datadir", "configuration", "internal.handles"),
-          Set.of("settings", "support.mailbox"),
+          Set.of("settings", "support", "support.mailbox"),
           Set.of(
               "services", "serialization.json", "storage.files", "support.exit", "settings.values"),
           Set.of("records", "program", "support.heap", "serialization.schemas"),

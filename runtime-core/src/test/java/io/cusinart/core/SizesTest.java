@@ -41,7 +41,7 @@ final class SizesTest {
           new Exemption(11, "its components are the fields that older nodes read"),
           "io.cusinart.sharding.replication.ShardStatus",
           new Exemption(9, "its components are the fields of the JSON that operators read"),
-          "io.cusinart.testkit.process.JavaCommand",
+          "io.cusinart.process.JavaCommand",
           new Exemption(9, "how a child JVM is started; only its own with-methods spell it out"));
 
   private static final Map<String, Exemption> LARGE_CONSTRUCTORS =

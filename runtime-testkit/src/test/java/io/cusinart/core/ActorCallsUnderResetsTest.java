@@ -1,9 +1,9 @@
 package io.cusinart.core;
 
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.process.FreePorts;
+import io.cusinart.process.network.Relay;
 import io.cusinart.testkit.junit.ClusterExtension;
-import io.cusinart.testkit.network.Relay;
-import io.cusinart.testkit.process.FreePorts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

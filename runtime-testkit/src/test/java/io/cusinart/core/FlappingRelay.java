@@ -1,6 +1,6 @@
 package io.cusinart.core;
 
-import io.cusinart.testkit.network.Relay;
+import io.cusinart.process.network.Relay;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.JavaProcess;
 import io.cusinart.testkit.certificates.NodeCertificates;
 import io.cusinart.testkit.nodes.LedgerClientMain;
 import io.cusinart.testkit.nodes.LedgerTask;
 import io.cusinart.testkit.nodes.WorkerMain;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

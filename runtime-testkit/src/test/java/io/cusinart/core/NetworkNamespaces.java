@@ -1,6 +1,6 @@
 package io.cusinart.core;
 
-import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.process.JavaCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

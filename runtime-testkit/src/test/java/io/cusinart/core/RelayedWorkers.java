@@ -1,7 +1,7 @@
 package io.cusinart.core;
 
-import io.cusinart.testkit.network.Relay;
-import io.cusinart.testkit.process.FreePorts;
+import io.cusinart.process.FreePorts;
+import io.cusinart.process.network.Relay;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.cusinart.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.submission.task.RetryBudget;
+import io.cusinart.process.JavaProcess;
 import io.cusinart.testkit.nodes.WorkerMain;
-import io.cusinart.testkit.process.JavaProcess;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;

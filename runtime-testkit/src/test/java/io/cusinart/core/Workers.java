@@ -2,13 +2,13 @@ package io.cusinart.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.process.FreePorts;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.JavaProcess;
+import io.cusinart.process.ProcessGroup;
 import io.cusinart.testkit.nodes.Job;
 import io.cusinart.testkit.nodes.ViewReport;
 import io.cusinart.testkit.nodes.WorkerMain;
-import io.cusinart.testkit.process.FreePorts;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ProcessGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

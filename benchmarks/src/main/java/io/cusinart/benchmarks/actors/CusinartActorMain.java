@@ -6,7 +6,7 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.core.actors.PeerActor;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.ParentWatch;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

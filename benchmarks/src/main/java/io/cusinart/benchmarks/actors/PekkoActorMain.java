@@ -3,7 +3,7 @@ package io.cusinart.benchmarks.actors;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.benchmarks.actors.ActorLoad.Message;
 import io.cusinart.benchmarks.harness.MemberAddress;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.ParentWatch;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;

@@ -6,7 +6,7 @@ import io.cusinart.benchmarks.actors.ActorDriver.Workload;
 import io.cusinart.benchmarks.harness.MemberAddress;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.ParentWatch;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;

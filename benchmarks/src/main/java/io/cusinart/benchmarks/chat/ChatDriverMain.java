@@ -1,7 +1,7 @@
 package io.cusinart.benchmarks.chat;
 
 import io.cusinart.benchmarks.chat.LoadClients.Delays;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.ParentWatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

@@ -2,9 +2,9 @@ package io.cusinart.benchmarks.chat;
 
 import io.cusinart.benchmarks.measure.BenchJvms;
 import io.cusinart.benchmarks.measure.Results;
-import io.cusinart.testkit.process.FreePorts;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.process.FreePorts;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.JavaProcess;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.cusinart.chat.ChatServer;
 import io.cusinart.chat.ChatSettings;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.ParentWatch;
 import java.util.Arrays;
 
 /**

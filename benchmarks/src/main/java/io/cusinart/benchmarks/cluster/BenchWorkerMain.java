@@ -2,8 +2,8 @@ package io.cusinart.benchmarks.cluster;
 
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.ParentWatch;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

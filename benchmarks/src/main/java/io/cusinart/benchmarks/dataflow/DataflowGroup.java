@@ -3,7 +3,7 @@ package io.cusinart.benchmarks.dataflow;
 import io.cusinart.benchmarks.measure.ComparisonMethod;
 import io.cusinart.benchmarks.measure.Launcher;
 import io.cusinart.benchmarks.measure.TurnSchedule;
-import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.process.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.cusinart.benchmarks.harness.PlainDataflow;
 import io.cusinart.benchmarks.measure.ComparisonMethod;
 import io.cusinart.benchmarks.measure.Launcher;
 import io.cusinart.benchmarks.peers.PeersBuild;
-import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.process.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.cusinart.benchmarks.harness.TpchQuery;
 import io.cusinart.benchmarks.measure.ComparisonMethod;
 import io.cusinart.benchmarks.measure.Launcher;
 import io.cusinart.benchmarks.peers.PeersBuild;
-import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.process.JavaCommand;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.measure.BenchJvms;
 import io.cusinart.benchmarks.measure.IdleWait;
 import io.cusinart.benchmarks.measure.Launcher;
-import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.process.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.measure.BenchJvms;
 import io.cusinart.benchmarks.measure.Launcher;
-import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.process.JavaProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -3,9 +3,9 @@ package io.cusinart.benchmarks.files;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.benchmarks.measure.BenchJvms;
-import io.cusinart.testkit.process.FreePorts;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.process.FreePorts;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.JavaProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

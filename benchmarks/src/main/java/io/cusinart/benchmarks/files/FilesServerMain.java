@@ -3,7 +3,7 @@ package io.cusinart.benchmarks.files;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.ParentWatch;
 import java.util.List;
 
 /** One node of the measured file store. Its settings are system properties. */

@@ -1,7 +1,7 @@
 package io.cusinart.benchmarks.files;
 
 import io.cusinart.benchmarks.measure.BenchJvms;
-import io.cusinart.testkit.process.FreePorts;
+import io.cusinart.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.kvs.KvsServer;
 import io.cusinart.kvs.KvsSettings;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.ParentWatch;
 import java.util.stream.Stream;
 
 /** One of three servers of the measured store. */

@@ -1,10 +1,10 @@
 package io.cusinart.benchmarks.measure;
 
 import io.cusinart.benchmarks.harness.MeasurementFailure;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ProcessGroup;
-import io.cusinart.testkit.process.ShutdownGuard;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.JavaProcess;
+import io.cusinart.process.ProcessGroup;
+import io.cusinart.process.ShutdownGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

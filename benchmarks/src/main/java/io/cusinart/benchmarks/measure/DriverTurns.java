@@ -3,7 +3,7 @@ package io.cusinart.benchmarks.measure;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.harness.MemberAddress;
 import io.cusinart.benchmarks.harness.TurnClient;
-import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.process.JavaProcess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package io.cusinart.benchmarks.measure;
 
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ProcessGroup;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.JavaProcess;
+import io.cusinart.process.ProcessGroup;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.security.CodeSource;

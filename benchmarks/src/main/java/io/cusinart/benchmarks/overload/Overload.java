@@ -4,8 +4,8 @@ import io.cusinart.benchmarks.cluster.BenchCluster;
 import io.cusinart.benchmarks.cluster.ClusterConfig;
 import io.cusinart.benchmarks.harness.CpuReading;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
-import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ProcessGroup;
+import io.cusinart.process.JavaProcess;
+import io.cusinart.process.ProcessGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -46,7 +46,7 @@ public record Overload(
    * Runs the benchmark. Blocks.
    *
    * @throws MeasurementFailure if a worker did not survive
-   * @throws io.cusinart.testkit.process.ProcessFailure if the client did not survive
+   * @throws io.cusinart.process.ProcessFailure if the client did not survive
    */
   public Result run(Consumer<String> progress) {
     var all = ClusterConfig.defaults();

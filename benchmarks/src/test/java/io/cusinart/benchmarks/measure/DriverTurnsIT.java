@@ -3,7 +3,7 @@ package io.cusinart.benchmarks.measure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.benchmarks.harness.TurnClient;
-import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.process.JavaCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

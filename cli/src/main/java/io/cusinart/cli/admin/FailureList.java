@@ -1,6 +1,7 @@
 package io.cusinart.cli.admin;
 
 import io.cusinart.api.NodeId;
+import io.cusinart.cli.remote.WorkerQueries;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.submission.faults.WorkerFailures;
 import java.util.List;

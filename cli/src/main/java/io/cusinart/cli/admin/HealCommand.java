@@ -5,7 +5,7 @@ import io.cusinart.cli.options.ServiceDirectory;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.operator.OperatorClient;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.healing.HealingStatus;
 import io.cusinart.healing.SelfHealingCluster;
 import java.io.PrintWriter;

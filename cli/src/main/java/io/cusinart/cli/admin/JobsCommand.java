@@ -6,7 +6,7 @@ import io.cusinart.cli.options.ServiceDirectory;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.operator.OperatorClient;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.submission.jobs.JobReporter;
 import io.cusinart.core.submission.jobs.JobStatus;
 import java.io.PrintWriter;

@@ -1,5 +1,6 @@
 package io.cusinart.cli.admin;
 
+import io.cusinart.cli.remote.WorkerQueries;
 import io.cusinart.core.internal.spawned.ActorCensus;
 import io.cusinart.core.node.memory.MemoryReport;
 import io.cusinart.core.node.memory.MemoryReport.Usage;

@@ -8,6 +8,7 @@ import io.cusinart.cli.logging.NodeLogService;
 import io.cusinart.cli.logging.RotatedLog;
 import io.cusinart.cli.options.ServiceDirectory;
 import io.cusinart.cli.remote.Endpoint;
+import io.cusinart.cli.remote.WorkerQueries;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply;
 import java.time.Duration;

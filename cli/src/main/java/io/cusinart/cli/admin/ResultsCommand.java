@@ -3,7 +3,7 @@ package io.cusinart.cli.admin;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.internal.results.ResultCommands;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;

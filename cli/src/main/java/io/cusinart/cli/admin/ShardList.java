@@ -7,7 +7,7 @@ import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.operator.OperatorReply.Status;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.sharding.replication.ShardStatus;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.cusinart.cli.admin;
 
+import io.cusinart.cli.remote.WorkerQueries;
 import io.cusinart.core.internal.blocks.BlockUsage;
 import io.cusinart.core.operator.OperatorClient;
 import java.util.List;

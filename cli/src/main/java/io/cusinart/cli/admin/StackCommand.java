@@ -2,8 +2,9 @@ package io.cusinart.cli.admin;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
-import io.cusinart.cli.admin.WorkerQueries.Answer;
 import io.cusinart.cli.remote.Endpoint;
+import io.cusinart.cli.remote.WorkerQueries;
+import io.cusinart.cli.remote.WorkerQueries.Answer;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.operator.debug.ProgramThreads;
 import io.cusinart.core.operator.debug.StackCommands;

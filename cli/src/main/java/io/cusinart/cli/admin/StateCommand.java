@@ -10,7 +10,7 @@ import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.PlainWriter;
 import io.cusinart.cli.terminal.TextInput;
 import io.cusinart.core.operator.OperatorClient;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.state.operator.StateReply;
 import io.cusinart.state.operator.StateRequest;
 import io.cusinart.state.operator.StateRequest.Action;

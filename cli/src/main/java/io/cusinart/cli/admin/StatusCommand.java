@@ -6,6 +6,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.isolation.ChildReport;
 import io.cusinart.cli.remote.Endpoint;
+import io.cusinart.cli.remote.WorkerQueries;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.operator.OperatorReply.Status;

@@ -3,6 +3,7 @@ package io.cusinart.cli.admin;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.cli.remote.Endpoint;
+import io.cusinart.cli.remote.WorkerQueries;
 import io.cusinart.core.code.CodeFile;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.debug.ReplayCommands;

@@ -3,6 +3,7 @@ package io.cusinart.cli.admin;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.TaskId;
 import io.cusinart.cli.remote.Endpoint;
+import io.cusinart.cli.remote.WorkerQueries;
 import io.cusinart.core.operator.OperatorReply.Explained;
 import io.cusinart.core.operator.history.TraceReport;
 import io.cusinart.core.operator.history.TraceService;

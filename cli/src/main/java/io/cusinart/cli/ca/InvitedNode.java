@@ -6,7 +6,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.ca.AuthorityDirectory.TextFile;
 import io.cusinart.core.joining.client.ClusterProfile;
-import io.cusinart.core.operator.debug.VersionedJson;
+import io.cusinart.core.serialization.json.VersionedJson;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.storage.datadir.DataDirectory;
 import io.cusinart.core.storage.datadir.DiskFailure;

@@ -1,7 +1,7 @@
 package io.cusinart.cli.ca;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.transport.security.TlsIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;

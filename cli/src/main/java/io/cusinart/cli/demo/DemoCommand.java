@@ -1,6 +1,6 @@
 package io.cusinart.cli.demo;
 
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import java.io.Console;
 import java.util.Locale;
 import java.util.Optional;

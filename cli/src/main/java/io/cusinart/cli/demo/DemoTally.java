@@ -3,7 +3,7 @@ package io.cusinart.cli.demo;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.Receipt.Attempt;
-import io.cusinart.testkit.process.ProcessFailure;
+import io.cusinart.process.ProcessFailure;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

@@ -4,7 +4,7 @@ import io.cusinart.cli.options.TlsOption;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.joining.client.ClusterFinder;
 import io.cusinart.core.joining.client.UpClusters;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.cusinart.cli.driver.DriverProtocol.Request;
 import io.cusinart.core.admin.CallerCommand;
 import io.cusinart.core.admin.CallerHandler;
 import io.cusinart.core.code.CodeSettings;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.transport.security.AuditLog;

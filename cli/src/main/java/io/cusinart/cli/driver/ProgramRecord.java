@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.code.CodeFile;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.storage.datadir.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.code.CodeFile;
-import io.cusinart.core.operator.debug.VersionedJson;
+import io.cusinart.core.serialization.json.VersionedJson;
 import io.cusinart.core.storage.datadir.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;

@@ -8,7 +8,7 @@ import io.cusinart.core.internal.results.ResultCommands;
 import io.cusinart.core.joining.client.ClusterProfile;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.Status;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.support.retries.Polling;
 import io.cusinart.sharding.replication.ShardStatus;

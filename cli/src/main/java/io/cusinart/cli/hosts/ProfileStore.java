@@ -4,7 +4,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.ca.ClusterAuthority;
 import io.cusinart.core.joining.client.ClusterProfile;
-import io.cusinart.core.operator.debug.VersionedJson;
+import io.cusinart.core.serialization.json.VersionedJson;
 import io.cusinart.core.storage.datadir.AtomicFile;
 import io.cusinart.core.storage.datadir.TemporaryDirectory;
 import io.cusinart.core.transport.security.Role;

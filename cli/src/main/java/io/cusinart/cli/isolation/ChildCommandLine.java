@@ -17,7 +17,7 @@ import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.storage.files.PrivateFiles;
 import io.cusinart.core.transport.security.TlsIdentity;
-import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.process.JavaCommand;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

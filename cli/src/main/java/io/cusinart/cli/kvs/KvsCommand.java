@@ -12,7 +12,7 @@ import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.InputLines;
 import io.cusinart.cli.terminal.PlainWriter;
 import io.cusinart.cli.terminal.TextInput;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.support.text.TextDecoder;
 import io.cusinart.sharding.BackupFile;
 import java.io.IOException;

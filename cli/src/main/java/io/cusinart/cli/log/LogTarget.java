@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.operator.OperatorClient;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.log.internal.client.LogConnection;
 import java.time.Duration;
 import java.util.Arrays;

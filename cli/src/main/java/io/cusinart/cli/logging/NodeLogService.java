@@ -3,7 +3,7 @@ package io.cusinart.cli.logging;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.admin.CallerCommand;
 import io.cusinart.core.admin.CallerHandler;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.transport.security.Role;
 import java.io.IOException;
 import java.nio.file.Files;

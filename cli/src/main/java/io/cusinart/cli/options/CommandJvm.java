@@ -1,7 +1,7 @@
 package io.cusinart.cli.options;
 
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.process.JavaCommand;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.cusinart.cli.options;
 
 import io.cusinart.core.operator.OperatorRequest;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import java.time.Duration;
 import java.util.List;
 

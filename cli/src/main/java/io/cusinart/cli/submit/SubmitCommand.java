@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.cusinart.cli.driver.DriverProtocol;
 import io.cusinart.cli.driver.DriverWatch;
 import io.cusinart.cli.driver.ProgramLaunch;
+import io.cusinart.cli.hotspots.ProgramHotspots;
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.options.TlsOption;
 import io.cusinart.cli.remote.ClusterAccess;
@@ -29,7 +30,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Stack;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterPreprocessor;
@@ -111,7 +111,6 @@ public final class SubmitCommand implements Callable<Integer> {
   @Mixin private EnvironmentOptions environment = new EnvironmentOptions();
   @Mixin private TlsOption tls = new TlsOption();
   @Spec private CommandSpec spec;
-  private Optional<Supplier<ProgramProfiler>> profilers = Optional.empty();
 
   /** Gives each jar of a wildcard that the shell has expanded its own {@code --lib}. */
   static final class ExpandedWildcards implements IParameterPreprocessor {
@@ -126,11 +125,6 @@ public final class SubmitCommand implements Callable<Integer> {
       stack.addAll(SubmitArguments.of(words).normalize(words).reversed());
       return false;
     }
-  }
-
-  /** Provides the implementation of {@code --hotspots}. */
-  public void setProfilers(Supplier<ProgramProfiler> factory) {
-    profilers = Optional.of(factory);
   }
 
   @Override
@@ -153,7 +147,8 @@ public final class SubmitCommand implements Callable<Integer> {
       // As a property, it also reaches a main that runs on a worker.
       environment.addProperty(CodeSettings.ISOLATE_ALL + "=on");
     }
-    Optional<ProgramProfiler> profiler = profilers.filter(_ -> hotspots).map(Supplier::get);
+    Optional<ProgramHotspots> profiler =
+        hotspots ? Optional.of(new ProgramHotspots()) : Optional.empty();
     profiler.ifPresent(each -> environment.addProperty(each.property()));
     environment.apply(err);
     configureConnection();

@@ -1,7 +1,7 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.core.support.text.ShellWords;
-import io.cusinart.testkit.process.ProcessFailure;
+import io.cusinart.process.ProcessFailure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.core.membership.DebuggedMembers;
-import io.cusinart.testkit.process.FreePorts;
-import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.process.FreePorts;
+import io.cusinart.process.JavaCommand;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

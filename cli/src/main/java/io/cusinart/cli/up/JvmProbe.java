@@ -1,11 +1,11 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.cli.options.ConfigOption;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ParentWatch;
-import io.cusinart.testkit.process.ProcessFailure;
-import io.cusinart.testkit.process.ProcessGroup;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.JavaProcess;
+import io.cusinart.process.ParentWatch;
+import io.cusinart.process.ProcessFailure;
+import io.cusinart.process.ProcessGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

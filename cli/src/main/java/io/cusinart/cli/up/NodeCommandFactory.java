@@ -1,6 +1,6 @@
 package io.cusinart.cli.up;
 
-import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.process.JavaCommand;
 import java.nio.file.Path;
 import java.util.List;
 

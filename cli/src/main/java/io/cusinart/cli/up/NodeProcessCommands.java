@@ -6,7 +6,7 @@ import io.cusinart.cli.options.CommandJvm;
 import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.cli.options.SharedConfig;
 import io.cusinart.cli.options.UserLocale;
-import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.process.JavaCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.cusinart.cli.up;
 
-import io.cusinart.testkit.process.ProcessFailure;
+import io.cusinart.process.ProcessFailure;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;

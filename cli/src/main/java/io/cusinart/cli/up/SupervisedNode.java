@@ -4,7 +4,7 @@ import io.cusinart.cli.terminal.NodeUpLine;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.core.console.ConsoleSocket;
 import io.cusinart.healing.plan.ProvisionedNode;
-import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.process.JavaProcess;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -14,7 +14,7 @@ import io.cusinart.healing.plan.RecoveryStep.AddNode;
 import io.cusinart.healing.plan.RecoveryStep.RemoveNode;
 import io.cusinart.healing.plan.RecoveryStep.RestartNode;
 import io.cusinart.healing.plan.ScalingPolicy;
-import io.cusinart.testkit.process.ProcessFailure;
+import io.cusinart.process.ProcessFailure;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.cusinart.cli.driver.DriverProtocol.Page;
 import io.cusinart.core.code.CodeFile;
 import io.cusinart.core.code.PackedBuild;
 import io.cusinart.core.code.ServiceReserve;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.core.storage.datadir.DiskSpace;

@@ -8,7 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.code.CodeFile;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.settings.ReferenceConf;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.operator.OperatorReply.Status;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.sharding.raft.LogPosition;
 import io.cusinart.sharding.replication.ShardStatus;

@@ -3,10 +3,10 @@ package io.cusinart.cli.ports;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.cli.Main;
-import io.cusinart.testkit.process.FreePorts;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ProcessGroup;
+import io.cusinart.process.FreePorts;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.JavaProcess;
+import io.cusinart.process.ProcessGroup;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

@@ -1,7 +1,7 @@
 package io.cusinart.cli.up;
 
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.ParentWatch;
 import java.util.concurrent.CountDownLatch;
 
 /**

@@ -7,7 +7,7 @@ import io.cusinart.cli.ReleasedFiles;
 import io.cusinart.core.storage.datadir.DataDirectory;
 import io.cusinart.core.transport.security.PeerIdentity;
 import io.cusinart.core.transport.security.TlsIdentity;
-import io.cusinart.testkit.process.FreePorts;
+import io.cusinart.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.cusinart.cli.up;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.cli.up.NodeStatus.State;
-import io.cusinart.testkit.process.ProcessFailure;
+import io.cusinart.process.ProcessFailure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.cusinart.cli.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.settings.ClusterToml;
-import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.process.JavaCommand;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,7 +3,7 @@ package io.cusinart.dashboard.internal;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.transport.security.Role;
 import io.cusinart.http.HttpCaller;

@@ -2,10 +2,10 @@ package io.cusinart.dashboard.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.operator.debug.CommandJson;
 import io.cusinart.core.operator.debug.FailedTask;
 import io.cusinart.core.operator.debug.FailurePage;
 import io.cusinart.core.operator.debug.TaskSummary;
+import io.cusinart.core.serialization.json.CommandJson;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

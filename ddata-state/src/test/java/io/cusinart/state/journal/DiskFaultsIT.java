@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cusinart.core.TestSeed;
 import io.cusinart.core.storage.SmallDisk;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.JavaProcess;
 import io.cusinart.testkit.internal.LoopDisk;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.report.LongRuns;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cusinart.healing.plan.RecoveryStep.AddNode;
 import io.cusinart.healing.plan.RecoveryStep.RemoveNode;
-import io.cusinart.testkit.process.FreePorts;
+import io.cusinart.process.FreePorts;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;

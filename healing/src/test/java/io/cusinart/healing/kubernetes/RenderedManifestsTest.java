@@ -2,7 +2,7 @@ package io.cusinart.healing.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.testkit.process.FreePorts;
+import io.cusinart.process.FreePorts;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;

@@ -3,7 +3,7 @@ package io.cusinart.kvs.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.operator.OperatorClient;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.kvs.KvsClient;
 import io.cusinart.kvs.store.Bytes;

@@ -7,7 +7,7 @@ import io.cusinart.core.TestSeed;
 import io.cusinart.kvs.store.InProcessShards;
 import io.cusinart.kvs.store.StoreBatch;
 import io.cusinart.kvs.store.TestScheduler;
-import io.cusinart.testkit.process.FreePorts;
+import io.cusinart.process.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import io.cusinart.core.operator.NoReplyException;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.operator.OperatorRequest;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.transport.NegotiationFailure;
 import java.time.Duration;
 import java.util.List;

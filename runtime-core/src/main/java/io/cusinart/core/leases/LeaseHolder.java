@@ -16,7 +16,7 @@ import io.cusinart.core.leases.LeaseMessage.View;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.ProtocolPolicy;
-import io.cusinart.core.membership.monitoring.NodeVersion;
+import io.cusinart.core.support.NodeVersion;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.cusinart.api.Options;
 import io.cusinart.api.Target;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.ParentWatch;
 import java.util.List;
 
 /**

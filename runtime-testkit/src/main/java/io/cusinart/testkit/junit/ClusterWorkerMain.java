@@ -2,7 +2,7 @@ package io.cusinart.testkit.junit;
 
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.ParentWatch;
 import java.util.Arrays;
 import java.util.function.Consumer;
 

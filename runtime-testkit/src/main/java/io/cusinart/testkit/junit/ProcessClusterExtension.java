@@ -6,7 +6,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.network.ProcessNetwork;
+import io.cusinart.process.network.ProcessNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.cusinart.testkit.nodes;
 
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.ParentWatch;
 import java.util.stream.IntStream;
 
 /** A process that occupies every core until it is killed. */

@@ -9,7 +9,7 @@ import io.cusinart.api.Shared;
 import io.cusinart.api.Target;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.IncarnationListener;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.ParentWatch;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.IncarnationListener;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.ParentWatch;
 import java.util.Arrays;
 import java.util.List;
 

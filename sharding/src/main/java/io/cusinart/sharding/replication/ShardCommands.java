@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.admin.VerbTable;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Registration;
 import io.cusinart.sharding.internal.replica.CommandId;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.FreePorts;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ProcessGroup;
+import io.cusinart.process.FreePorts;
+import io.cusinart.process.JavaCommand;
+import io.cusinart.process.JavaProcess;
+import io.cusinart.process.ProcessGroup;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

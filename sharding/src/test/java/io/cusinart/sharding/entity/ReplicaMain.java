@@ -8,7 +8,7 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.process.ParentWatch;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;

@@ -8,7 +8,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.FreePorts;
+import io.cusinart.process.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.cusinart.spring.internal;
 
 import io.cusinart.api.ContextPropagator;
 import io.cusinart.api.state.StateManager;
-import io.cusinart.core.membership.monitoring.MicrometerMetrics;
 import io.cusinart.core.node.NodeHooks;
 import io.cusinart.core.protocol.context.MdcPropagator;
+import io.cusinart.core.support.MicrometerMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.tracing.Tracer;
 import io.micrometer.tracing.propagation.Propagator;

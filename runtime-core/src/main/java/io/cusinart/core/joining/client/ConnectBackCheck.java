@@ -3,7 +3,7 @@ package io.cusinart.core.joining.client;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.Introduction;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.TransportSettings;

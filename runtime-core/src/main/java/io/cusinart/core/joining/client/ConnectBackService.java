@@ -6,7 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.admin.CallerCommand;
 import io.cusinart.core.admin.CallerHandler;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.transport.StreamManager;
 import io.cusinart.core.transport.StreamManager.Reachability;
 import io.cusinart.core.transport.security.Role;

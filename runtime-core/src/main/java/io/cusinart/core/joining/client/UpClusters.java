@@ -1,7 +1,7 @@
 package io.cusinart.core.joining.client;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.operator.debug.VersionedJson;
+import io.cusinart.core.serialization.json.VersionedJson;
 import io.cusinart.core.transport.security.AllowedAccounts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.cusinart.core.node.memory;
 import io.cusinart.api.Stages;
 import io.cusinart.core.admin.VerbTable;
 import io.cusinart.core.node.memory.MemoryReport.Usage;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;

@@ -7,7 +7,7 @@ import io.cusinart.core.node.restarts.RestartPlanner.Observation;
 import io.cusinart.core.node.restarts.RestartPlanner.Plan;
 import io.cusinart.core.node.restarts.RestartPlanner.Stay;
 import io.cusinart.core.node.restarts.RestartPlanner.TakeTurn;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;

@@ -3,6 +3,7 @@ package io.cusinart.core.operator.debug;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.admin.VerbTable;
 import io.cusinart.core.execution.RunningAttempt;
+import io.cusinart.core.serialization.json.CommandJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.cusinart.core.code.BuildLoader;
 import io.cusinart.core.code.CodeFile;
 import io.cusinart.core.execution.RunningAttempt;
 import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.serialization.json.CommandJson;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import io.cusinart.core.admin.VerbTable;
 import io.cusinart.core.execution.RunningAttempt;
 import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.serialization.exceptions.BodyFrames;
+import io.cusinart.core.serialization.json.CommandJson;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.cusinart.core.operator.history;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.admin.VerbTable;
 import io.cusinart.core.execution.WorkerPools;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

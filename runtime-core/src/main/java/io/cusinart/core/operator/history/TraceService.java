@@ -4,7 +4,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.admin.VerbTable;
 import io.cusinart.core.engine.ClusterExecutionEngine;
-import io.cusinart.core.operator.debug.CommandJson;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;

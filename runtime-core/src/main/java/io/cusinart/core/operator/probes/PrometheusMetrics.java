@@ -1,6 +1,6 @@
 package io.cusinart.core.operator.probes;
 
-import io.cusinart.core.membership.monitoring.MicrometerMetrics;
+import io.cusinart.core.support.MicrometerMetrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;

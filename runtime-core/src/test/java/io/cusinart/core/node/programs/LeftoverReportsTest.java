@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cusinart.core.code.UserFrames;
-import io.cusinart.core.membership.monitoring.MicrometerMetrics;
 import io.cusinart.core.node.programs.Leftover.Kind;
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.core.support.MicrometerMetrics;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.serialization.json.CommandJson;
 import io.cusinart.core.services.Admin;
 import java.io.IOException;
 import java.nio.file.Files;

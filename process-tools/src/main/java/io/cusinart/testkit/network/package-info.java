@@ -1,5 +1,0 @@
-/** Network faults for tests: connections that are cut, refused, frozen or delayed. */
-@NullMarked
-package io.cusinart.testkit.network;
-
-import org.jspecify.annotations.NullMarked;
