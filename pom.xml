@@ -33,6 +33,7 @@
     <module>dashboard</module>
     <module>spring-boot-starter</module>
     <module>samples</module>
+    <module>child-jvms</module>
     <module>cli</module>
     <module>dist</module>
     <module>benchmarks/peers/common</module>
@@ -137,6 +138,11 @@
       <dependency>
         <groupId>io.cusinart</groupId>
         <artifactId>samples</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cusinart</groupId>
+        <artifactId>child-jvms</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
+      <artifactId>child-jvms</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
       <artifactId>ddata-state</artifactId>
     </dependency>
     <dependency>

@@ -1,6 +1,6 @@
 package io.cusinart.cli;
 
-import io.cusinart.cli.options.JvmTuning;
+import io.cusinart.childjvms.JvmTuning;
 import io.cusinart.cli.terminal.NodeUpLine;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.cli.up.NodeProcessCommands;

@@ -2,7 +2,7 @@ package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.cli.options.JvmTuning;
+import io.cusinart.childjvms.JvmTuning;
 import io.cusinart.process.JavaCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -107,6 +107,7 @@ final class LauncherTest {
             "file-store",
             "dashboard",
             "samples",
+            "child-jvms",
             "cli")) {
       Files.createDirectories(checkout.resolve(module).resolve("src/main"));
       Files.writeString(checkout.resolve(module).resolve("pom.xml"), "");

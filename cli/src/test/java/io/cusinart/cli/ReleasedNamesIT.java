@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.cusinart.childjvms.driver.ProgramStatus;
 import io.cusinart.cli.drill.DrillReport;
-import io.cusinart.cli.driver.ProgramStatus;
 import io.cusinart.cli.up.ClusterFile;
 import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.core.internal.blocks.BlockUsage;

@@ -1,8 +1,8 @@
 package io.cusinart.cli.admin;
 
-import io.cusinart.cli.driver.DriverProtocol;
-import io.cusinart.cli.driver.ProgramStatus;
-import io.cusinart.cli.options.ServiceDirectory;
+import io.cusinart.childjvms.ServiceDirectory;
+import io.cusinart.childjvms.driver.DriverProtocol;
+import io.cusinart.childjvms.driver.ProgramStatus;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.operator.OperatorClient;

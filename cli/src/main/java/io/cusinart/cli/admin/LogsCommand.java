@@ -2,7 +2,7 @@ package io.cusinart.cli.admin;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.driver.ProgramName;
+import io.cusinart.childjvms.driver.ProgramName;
 import io.cusinart.cli.hosts.HostedLog;
 import io.cusinart.cli.logging.NodeLogService.Query;
 import io.cusinart.cli.logging.RotatedLog;

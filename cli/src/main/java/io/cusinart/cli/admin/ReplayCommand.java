@@ -2,10 +2,10 @@ package io.cusinart.cli.admin;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.childjvms.CommandJvm;
+import io.cusinart.childjvms.JvmTuning;
 import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ClassPathOption;
-import io.cusinart.cli.options.CommandJvm;
-import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.remote.WorkerQueries;
 import io.cusinart.cli.terminal.ExitStatus;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.isolation.ChildReport;
+import io.cusinart.childjvms.isolation.ChildReport;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.remote.WorkerQueries;
 import io.cusinart.core.operator.OperatorClient;

@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
-import io.cusinart.cli.isolation.ChildReport;
+import io.cusinart.childjvms.isolation.ChildReport;
 import io.cusinart.core.events.Event;
 import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.operator.OperatorReply.Explained;

@@ -1,8 +1,8 @@
 package io.cusinart.cli.hosts;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.driver.DriverProtocol;
-import io.cusinart.cli.driver.ProgramStatus;
+import io.cusinart.childjvms.driver.DriverProtocol;
+import io.cusinart.childjvms.driver.ProgramStatus;
 import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.core.internal.results.ResultCommands;
 import io.cusinart.core.joining.client.ClusterProfile;

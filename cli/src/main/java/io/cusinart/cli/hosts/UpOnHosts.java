@@ -1,7 +1,7 @@
 package io.cusinart.cli.hosts;
 
-import io.cusinart.cli.driver.DriverSettings;
-import io.cusinart.cli.isolation.IsolationSettings;
+import io.cusinart.childjvms.driver.DriverSettings;
+import io.cusinart.childjvms.isolation.IsolationSettings;
 import io.cusinart.cli.options.ConfigOption;
 import io.cusinart.cli.options.LibOption;
 import io.cusinart.cli.options.ServiceOption;

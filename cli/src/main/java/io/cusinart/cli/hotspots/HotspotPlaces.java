@@ -22,7 +22,7 @@ final class HotspotPlaces {
   private static final String JDK = "(threads that run only the JDK's code)";
   private static final String CORE = "io.cusinart.core.";
   private static final String DATAFLOW = "io.cusinart.dataflow.";
-  private static final String ISOLATION = "io.cusinart.cli.isolation.";
+  private static final String ISOLATION = "io.cusinart.childjvms.isolation.";
 
   /** The prefixes of CLASS#METHOD that make a stack background work, whichever part it is in. */
   static final List<String> CHORES =

@@ -1,6 +1,6 @@
 package io.cusinart.cli.submit;
 
-import io.cusinart.cli.driver.ProgramName;
+import io.cusinart.childjvms.driver.ProgramName;
 import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.remote.Endpoint;
 import java.util.concurrent.Callable;

@@ -1,9 +1,9 @@
 package io.cusinart.cli.submit;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.driver.DriverProtocol;
-import io.cusinart.cli.driver.ProgramName;
-import io.cusinart.cli.driver.ProgramStatus;
+import io.cusinart.childjvms.driver.DriverProtocol;
+import io.cusinart.childjvms.driver.ProgramName;
+import io.cusinart.childjvms.driver.ProgramStatus;
 import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;

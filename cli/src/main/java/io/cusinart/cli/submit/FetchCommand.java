@@ -1,10 +1,10 @@
 package io.cusinart.cli.submit;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.driver.DriverProtocol;
-import io.cusinart.cli.driver.DriverProtocol.Request;
-import io.cusinart.cli.driver.ProgramName;
-import io.cusinart.cli.driver.ResultFile;
+import io.cusinart.childjvms.driver.DriverProtocol;
+import io.cusinart.childjvms.driver.DriverProtocol.Request;
+import io.cusinart.childjvms.driver.ProgramName;
+import io.cusinart.childjvms.driver.ResultFile;
 import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;

@@ -1,7 +1,7 @@
 package io.cusinart.cli.submit;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.driver.ClusterFailures;
+import io.cusinart.childjvms.driver.ClusterFailures;
 import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ProgramFailure;
 import io.cusinart.cli.terminal.ExitStatus;

@@ -3,7 +3,7 @@ package io.cusinart.cli.submit;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.driver.ProgramLaunch;
+import io.cusinart.childjvms.driver.ProgramLaunch;
 import io.cusinart.core.code.CodeFile;
 import io.cusinart.core.code.PackedBuild;
 import io.cusinart.core.code.SecretFiles;

@@ -1,7 +1,7 @@
 package io.cusinart.cli.submit;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.driver.DriverProtocol;
+import io.cusinart.childjvms.driver.DriverProtocol;
 import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.core.joining.client.ClientSettings;
 import java.util.List;

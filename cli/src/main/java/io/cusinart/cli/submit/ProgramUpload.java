@@ -1,8 +1,8 @@
 package io.cusinart.cli.submit;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.driver.DriverProtocol;
-import io.cusinart.cli.driver.ProgramName;
+import io.cusinart.childjvms.driver.DriverProtocol;
+import io.cusinart.childjvms.driver.ProgramName;
 import io.cusinart.cli.terminal.PlainWriter;
 import io.cusinart.cli.terminal.Terminals;
 import io.cusinart.core.code.CodeFile;

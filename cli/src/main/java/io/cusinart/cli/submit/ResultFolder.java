@@ -1,7 +1,7 @@
 package io.cusinart.cli.submit;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.driver.ResultFile;
+import io.cusinart.childjvms.driver.ResultFile;
 import io.cusinart.core.storage.files.OutputFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

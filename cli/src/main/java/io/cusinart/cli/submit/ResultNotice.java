@@ -1,7 +1,7 @@
 package io.cusinart.cli.submit;
 
-import io.cusinart.cli.driver.ProgramName;
-import io.cusinart.cli.driver.ResultFile;
+import io.cusinart.childjvms.driver.ProgramName;
+import io.cusinart.childjvms.driver.ResultFile;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

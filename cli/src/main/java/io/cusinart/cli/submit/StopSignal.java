@@ -1,6 +1,6 @@
 package io.cusinart.cli.submit;
 
-import io.cusinart.cli.driver.ProgramName;
+import io.cusinart.childjvms.driver.ProgramName;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -2,9 +2,9 @@ package io.cusinart.cli.submit;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import io.cusinart.cli.driver.DriverProtocol;
-import io.cusinart.cli.driver.DriverWatch;
-import io.cusinart.cli.driver.ProgramLaunch;
+import io.cusinart.childjvms.driver.DriverProtocol;
+import io.cusinart.childjvms.driver.DriverWatch;
+import io.cusinart.childjvms.driver.ProgramLaunch;
 import io.cusinart.cli.hotspots.ProgramHotspots;
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.options.TlsOption;

@@ -1,9 +1,9 @@
 package io.cusinart.cli.up;
 
+import io.cusinart.childjvms.CommandJvm;
+import io.cusinart.childjvms.JvmTuning;
 import io.cusinart.cli.logging.NodeLogService;
 import io.cusinart.cli.logging.RotatedLog;
-import io.cusinart.cli.options.CommandJvm;
-import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.cli.options.SharedConfig;
 import io.cusinart.cli.options.UserLocale;
 import io.cusinart.process.JavaCommand;

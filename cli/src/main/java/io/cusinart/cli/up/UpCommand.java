@@ -1,9 +1,9 @@
 package io.cusinart.cli.up;
 
-import io.cusinart.cli.driver.DriverSettings;
+import io.cusinart.childjvms.driver.DriverSettings;
+import io.cusinart.childjvms.isolation.IsolationSettings;
 import io.cusinart.cli.hosts.HostOptions;
 import io.cusinart.cli.hosts.UpOnHosts;
-import io.cusinart.cli.isolation.IsolationSettings;
 import io.cusinart.cli.options.ConfigOption;
 import io.cusinart.cli.options.LibOption;
 import io.cusinart.cli.options.ServiceOption;

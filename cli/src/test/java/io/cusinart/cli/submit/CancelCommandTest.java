@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.driver.ProgramStatus;
+import io.cusinart.childjvms.driver.ProgramStatus;
 import org.junit.jupiter.api.Test;
 
 /** The conclusions that {@code cancel} draws from the replies of workers of any release. */

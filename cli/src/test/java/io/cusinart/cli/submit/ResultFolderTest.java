@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.driver.ProgramName;
-import io.cusinart.cli.driver.ResultFile;
+import io.cusinart.childjvms.driver.ProgramName;
+import io.cusinart.childjvms.driver.ResultFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

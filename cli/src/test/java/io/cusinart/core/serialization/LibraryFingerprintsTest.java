@@ -26,7 +26,8 @@ final class LibraryFingerprintsTest {
 
   /** The modules whose classes no program sends to a worker of another release. */
   private static final Set<String> OTHER_MODULES =
-      Set.of("benchmarks", "cli", "runtime-testkit", "samples", "spring-boot-starter");
+      Set.of(
+          "benchmarks", "child-jvms", "cli", "runtime-testkit", "samples", "spring-boot-starter");
 
   @Test
   void sentClassesKeepTheirFingerprints() throws IOException, ClassNotFoundException {

@@ -101,7 +101,11 @@ final class SettingsPage {
    * Returns the part of the command, which is not on the class path. Its comments have the ranges.
    */
   static String ofCommand() {
-    Path file = docs().resolveSibling("cli/src/main/resources/reference.conf");
+    return ofModule("cli") + ofModule("child-jvms");
+  }
+
+  private static String ofModule(String module) {
+    Path file = docs().resolveSibling(module + "/src/main/resources/reference.conf");
     Config defaults = ConfigFactory.parseFile(file.toFile()).getConfig(NodeSettings.ROOT);
     return sections(
         defaults,

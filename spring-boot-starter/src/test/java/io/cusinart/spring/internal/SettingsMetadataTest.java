@@ -43,7 +43,9 @@ final class SettingsMetadataTest {
   void metadataHasTheSettingsOfAllLibraries() throws IOException {
     var properties = new TreeMap<String, ObjectNode>();
     try (Stream<Path> modules = Files.list(Path.of(".."))) {
-      modules.filter(module -> !module.endsWith("cli")).forEach(each -> add(each, properties));
+      modules
+          .filter(module -> !module.endsWith("cli") && !module.endsWith("child-jvms"))
+          .forEach(each -> add(each, properties));
     }
     String generated =
         properties.values().stream()

@@ -1,0 +1,8 @@
+/**
+ * The service by which a worker runs the {@code main} of programs in child processes, called
+ * drivers. See {@code docs/protocols/drivers.md}.
+ */
+@NullMarked
+package io.cusinart.childjvms.driver;
+
+import org.jspecify.annotations.NullMarked;

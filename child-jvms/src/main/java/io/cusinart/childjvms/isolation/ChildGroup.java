@@ -1,0 +1,56 @@
+package io.cusinart.childjvms.isolation;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.invoke.MethodHandle;
+import java.util.Optional;
+
+/**
+ * The POSIX process group of a child JVM, for which the JDK has no method. The signals of a
+ * terminal do not reach it, and it still names the processes of a child that has crashed. It is no
+ * session, because Linux may give each session as much CPU time as all workers together. Does
+ * nothing in a JVM that cannot make native calls. Stateless.
+ */
+final class ChildGroup {
+  private static final int SIGKILL = 9;
+  private static final Optional<MethodHandle> SETPGID = find("setpgid");
+  private static final Optional<MethodHandle> KILLPG = find("killpg");
+
+  private ChildGroup() {}
+
+  @SuppressWarnings("restricted") // The signatures are those of POSIX.
+  private static Optional<MethodHandle> find(String name) {
+    try {
+      Linker linker = Linker.nativeLinker();
+      FunctionDescriptor signature = FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT);
+      return linker
+          .defaultLookup()
+          .find(name)
+          .map(address -> linker.downcallHandle(address, signature));
+    } catch (IllegalCallerException | UnsupportedOperationException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Moves this process to a new group, which has the id of the process. */
+  static void create() {
+    SETPGID.ifPresent(function -> call(function, 0, 0));
+  }
+
+  /** Kills the group that a process has created, if it has members. */
+  static void kill(long creator) {
+    KILLPG.ifPresent(function -> call(function, Math.toIntExact(creator), SIGKILL));
+  }
+
+  private static void call(MethodHandle function, int first, int second) {
+    try {
+      int _ = (int) function.invokeExact(first, second);
+    } catch (RuntimeException | Error unchecked) {
+      throw unchecked;
+    } catch (Throwable impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * The service by which a worker runs the {@code main} of programs in child processes, called
- * drivers. See {@code docs/protocols/drivers.md}.
- */
-@NullMarked
-package io.cusinart.cli.driver;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The child JVMs in which a worker runs isolated tasks: both the worker's side and the child's. */
-@NullMarked
-package io.cusinart.cli.isolation;
-
-import org.jspecify.annotations.NullMarked;
