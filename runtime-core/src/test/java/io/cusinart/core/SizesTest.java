@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class SizesTest {
 
   private static final int MAX_METHOD_LINES = 50;
-  private static final int MAX_MAIN_FILE_LINES = 500;
-  private static final int MAX_TEST_FILE_LINES = 600;
+  private static final int MAX_MAIN_FILE_LINES = 400;
+  private static final int MAX_TEST_FILE_LINES = 500;
   private static final int MAX_PARAMETERS = 6;
   private static final int MAX_COMPONENTS = 8;
   private static final int MAX_PUBLIC_TYPES = 25;
@@ -121,7 +121,7 @@ final class SizesTest {
   }
 
   @Test
-  void mainFilesHaveAtMost500LinesAndTestFiles600() {
+  void mainFilesHaveAtMost400LinesOfCodeAndTestFiles500() {
     assertThat(violations(main.fileLines, MAX_MAIN_FILE_LINES, Map.of())).isEmpty();
     assertThat(violations(tests.fileLines, MAX_TEST_FILE_LINES, Map.of())).isEmpty();
   }
@@ -175,6 +175,12 @@ final class SizesTest {
             "Big.java",
             """
             package p;
+
+            import java.util.List;
+
+            /**
+             * Neither comments, imports nor blank lines count.
+             */
             public class Big {
               record Pair(int a, int b) {
                 static int made;
@@ -184,7 +190,9 @@ final class SizesTest {
                 }
               }
               void three(int a, int b, int c) {
-                java.io.ObjectInputStream in = null;
+                // A comment does not lengthen its method.
+
+                /* but this line does */ java.io.ObjectInputStream in = null;
               }
             }
             """);

@@ -12,11 +12,11 @@ import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
 import com.sun.source.util.Trees;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,10 @@ import javax.lang.model.element.Modifier;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
-/** The sizes of source files, determined by the JDK's parser without compiling them. */
+/**
+ * The sizes of source files, determined by the JDK's parser without compiling them. Comments,
+ * imports and blank lines do not count as lines.
+ */
 final class SourceMeasure {
 
   /**
@@ -82,31 +85,42 @@ final class SourceMeasure {
           (JavacTask) compiler.getTask(null, manager, null, List.of("-proc:none"), null, units);
       SourcePositions positions = Trees.instance(task).getSourcePositions();
       for (CompilationUnitTree unit : task.parse()) {
-        var scanner = new Scanner(unit, positions);
-        scanner.scan(unit, null);
+        Path file = manager.asPath(unit.getSourceFile());
+        BitSet code = findCodeLines(Files.readAllLines(file));
+        fileLines.put(directory.relativize(file).toString(), code.cardinality());
+        new Scanner(unit, positions, code).scan(unit, null);
       }
     }
-    files.forEach(file -> fileLines.put(directory.relativize(file).toString(), lines(file)));
   }
 
-  private static int lines(Path file) {
-    try (Stream<String> lines = Files.lines(file)) {
-      return Math.toIntExact(lines.count());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  /** Returns the numbers of the lines that count, from 1. Relies on the layout of the formatter. */
+  private static BitSet findCodeLines(List<String> lines) {
+    var code = new BitSet();
+    boolean inComment = false;
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i).strip();
+      if (inComment || line.startsWith("/*")) {
+        inComment = !line.contains("*/");
+        code.set(i + 1, !inComment && !line.endsWith("*/"));
+      } else {
+        code.set(i + 1, !line.isEmpty() && !line.startsWith("//") && !line.startsWith("import "));
+      }
     }
+    return code;
   }
 
   private final class Scanner extends TreeScanner<@Nullable Void, @Nullable Void> {
     private final CompilationUnitTree unit;
     private final SourcePositions positions;
+    private final BitSet code;
     private final String packageName;
     private final Deque<String> types = new ArrayDeque<>();
     private final Deque<Integer> componentCounts = new ArrayDeque<>();
 
-    Scanner(CompilationUnitTree unit, SourcePositions positions) {
+    Scanner(CompilationUnitTree unit, SourcePositions positions, BitSet code) {
       this.unit = unit;
       this.positions = positions;
+      this.code = code;
       this.packageName =
           unit.getPackageName() == null ? "" : unit.getPackageName().toString() + ".";
     }
@@ -166,7 +180,7 @@ final class SourceMeasure {
       var map = unit.getLineMap();
       long first = map.getLineNumber(positions.getStartPosition(unit, method));
       long last = map.getLineNumber(positions.getEndPosition(unit, method));
-      return Math.toIntExact(last - first + 1);
+      return code.get(Math.toIntExact(first), Math.toIntExact(last + 1)).cardinality();
     }
 
     private static int componentsOf(ClassTree type) {
