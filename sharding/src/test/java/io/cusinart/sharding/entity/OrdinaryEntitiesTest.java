@@ -92,7 +92,10 @@ final class OrdinaryEntitiesTest {
     var sent = new AtomicInteger();
     List<CompletableFuture<Integer>> replies =
         Stream.generate(() ->
-                client.ask("a", _ -> CompletableFuture.completedStage(sent.incrementAndGet())))
+                client.ask(
+                    "a",
+                    EntityRequest.of(
+                        () -> CompletableFuture.completedStage(sent.incrementAndGet()))))
             .limit(3)
             .toList();
 
