@@ -128,9 +128,9 @@ nav:
           - docs/file-store-reference.md
       - Development:
           - CONTRIBUTING.md
-          - docs/architecture.md
-          - docs/decisions/README.md
-          - docs/decisions/load-bearing.md
-          - docs/protocols/README.md
-          - docs/upgrading-pekko.md
+          - docs/internals/architecture.md
+          - docs/internals/decisions/README.md
+          - docs/internals/decisions/load-bearing.md
+          - docs/internals/protocols/README.md
+          - docs/internals/upgrading-pekko.md
           - Benchmarks: benchmarks/README.md

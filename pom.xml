@@ -50,7 +50,7 @@
     <!-- The Automatic-Module-Name of a module that programs depend on. -->
     <module.name/>
 
-    <!-- The command has a later Pekko than the libraries; docs/upgrading-pekko.md gives the reason. -->
+    <!-- The command has a later Pekko than the libraries; docs/internals/upgrading-pekko.md gives the reason. -->
     <pekko.command.version>1.7.1</pekko.command.version>
     <pekko.modules.version>${pekko.version}</pekko.modules.version>
 

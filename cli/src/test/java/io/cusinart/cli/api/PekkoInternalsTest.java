@@ -35,7 +35,7 @@ final class PekkoInternalsTest {
   private static final String UNMARKED_TYPES =
       ".*/((impl|internal)/.*|ActorCell|ArteryTransport|ClusterHeartbeatSender|RemoteActorRefProvider)";
 
-  /** The uses that docs/upgrading-pekko.md describes. Add no further one. */
+  /** The uses that docs/internals/upgrading-pekko.md describes. Add no further one. */
   private static final String KNOWN_USES =
       """
       ActorPort ArteryTransport

@@ -5,7 +5,7 @@
  * that a crash has left; the frames and segments below them are those of {@code
  * io.cusinart.core.storage}. {@code JournalWriter} groups the values that arrive while the disk is
  * busy, and {@code JournalStore} is the actor that Pekko's replicator uses. The file format is
- * specified in {@code docs/protocols/journal.md}.
+ * specified in {@code docs/internals/protocols/journal.md}.
  */
 @NullMarked
 package io.cusinart.state.journal;

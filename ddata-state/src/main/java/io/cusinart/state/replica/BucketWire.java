@@ -21,7 +21,7 @@ import java.util.List;
 
 /**
  * The encoding of buckets on the wire and on disk: fields in protobuf's encoding, as specified in
- * {@code docs/protocols/state.md}. Stateless.
+ * {@code docs/internals/protocols/state.md}. Stateless.
  *
  * <p>Equal buckets have equal bytes, since replicas compare digests of them.
  */

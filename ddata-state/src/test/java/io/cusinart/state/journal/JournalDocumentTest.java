@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Compares {@code docs/protocols/journal.md} with the bytes that are written. */
+/** Compares {@code docs/internals/protocols/journal.md} with the bytes that are written. */
 final class JournalDocumentTest {
 
   private static final Codec<String> TEXT =
@@ -46,7 +46,7 @@ final class JournalDocumentTest {
     while (!Files.exists(root.resolve("runtime-api"))) {
       root = Objects.requireNonNull(root.getParent(), "these tests run inside the project");
     }
-    return Files.readString(root.resolve("docs/protocols/journal.md"));
+    return Files.readString(root.resolve("docs/internals/protocols/journal.md"));
   }
 
   private static void write(Journal<String> journal, String value) throws IOException {

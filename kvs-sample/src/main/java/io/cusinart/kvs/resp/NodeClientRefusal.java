@@ -6,7 +6,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * The answer to a Java client or a command that takes the Redis port for a node's port. Without it,
- * each side would wait for the other. The bytes are those of {@code docs/protocols/channel.md}.
+ * each side would wait for the other. The bytes are those of {@code
+ * docs/internals/protocols/channel.md}.
  */
 final class NodeClientRefusal {
 

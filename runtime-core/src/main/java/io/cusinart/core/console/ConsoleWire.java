@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes commands and replies on a socket as {@code docs/protocols/console.md} specifies. Not
- * thread-safe. Its methods block for at most the given timeout, after which the channel is closed.
+ * Encodes commands and replies on a socket as {@code docs/internals/protocols/console.md}
+ * specifies. Not thread-safe. Its methods block for at most the given timeout, after which the
+ * channel is closed.
  */
 final class ConsoleWire {
 

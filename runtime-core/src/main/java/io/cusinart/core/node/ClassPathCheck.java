@@ -31,7 +31,9 @@ final class ClassPathCheck {
   private static final List<String> NETTY_CLASSES =
       List.of("io/netty/channel/IoHandler.class", "io/netty/util/concurrent/Ticker.class");
 
-  /** The release of Pekko whose internals the tests check; see docs/upgrading-pekko.md. */
+  /**
+   * The release of Pekko whose internals the tests check; see docs/internals/upgrading-pekko.md.
+   */
   private static final PekkoRelease TESTED_PEKKO = new PekkoRelease(1, 7);
 
   private static final String PEKKO_ADVICE =

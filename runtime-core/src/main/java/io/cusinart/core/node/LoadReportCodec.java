@@ -8,7 +8,10 @@ import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
 import java.util.ArrayList;
 
-/** Encodes the reply to a health check; see {@code docs/protocols/services.md}. Thread-safe. */
+/**
+ * Encodes the reply to a health check; see {@code docs/internals/protocols/services.md}.
+ * Thread-safe.
+ */
 final class LoadReportCodec implements MessageCodec<LoadReport> {
 
   private static final int INCARNATION = 1;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The encoding of values that contain the ordinary classes of a shipped build or an application.
  * Such objects have an identity, may form cycles and may be linked to any depth, so the value is
  * encoded as a flat table of nodes. Each node is written by its usual serializer, whose calls for
- * the node's parts are intercepted. The format is described in {@code docs/protocols/values.md}.
- * Not thread-safe.
+ * the node's parts are intercepted. The format is described in {@code
+ * docs/internals/protocols/values.md}. Not thread-safe.
  */
 final class GraphCodec {
 

@@ -15,7 +15,7 @@ import java.time.ZonedDateTime;
 /**
  * Serializes a {@link ZonedDateTime} as a date and time and the id of its zone, in the {@link
  * TimeFormat} of its session. A reader that gets an offset keeps the instant, whatever its own zone
- * rules are. The formats are described in {@code docs/protocols/values.md}. Immutable.
+ * rules are. The formats are described in {@code docs/internals/protocols/values.md}. Immutable.
  */
 final class ZonedTimeSerializer extends Serializer<ZonedDateTime> {
 

@@ -14,7 +14,7 @@
  *
  * <p>This package does not depend on actors, tasks or users' classes. Its callbacks run on event
  * loops: they must not block or run users' code. The protocol is described in
- * docs/protocols/channel.md.
+ * docs/internals/protocols/channel.md.
  */
 @NullMarked
 package io.cusinart.core.transport;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Compares the bytes in docs/protocols/channel.md with those that the code writes. */
+/** Compares the bytes in docs/internals/protocols/channel.md with those that the code writes. */
 @ExtendWith(NoLeaks.class)
 final class ProtocolDocumentTest implements Connection.Owner {
 
@@ -56,7 +56,7 @@ final class ProtocolDocumentTest implements Connection.Owner {
     while (!Files.isDirectory(root.resolve("runtime-api"))) {
       root = Objects.requireNonNull(root.getParent(), "these tests run inside the project");
     }
-    return Files.readString(root.resolve("docs/protocols/channel.md"));
+    return Files.readString(root.resolve("docs/internals/protocols/channel.md"));
   }
 
   /** Passes the written bytes from one side to the other and returns them in hexadecimal. */

@@ -66,7 +66,7 @@ final class SocketHandoverTest {
     receive(here, accept);
 
     assertThat(answer).isCompletedWithValue(SocketHandover.Outcome.RELAYED);
-    assertThat(Files.readString(Path.of("../docs/protocols/relay.md")))
+    assertThat(Files.readString(Path.of("../docs/internals/protocols/relay.md")))
         .contains("preface, OPEN      " + ByteBufUtil.hexDump(request))
         .contains("ACCEPT             " + ByteBufUtil.hexDump(accept))
         .contains(

@@ -13,7 +13,7 @@ import java.util.Arrays;
  * A command to an {@link EntityStore}. Immutable.
  *
  * <p>All kinds have the layout of a {@link Save}, and those that change no state have a negative
- * version in it; see {@code docs/protocols/entities.md}.
+ * version in it; see {@code docs/internals/protocols/entities.md}.
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 sealed interface StoreCommand

@@ -49,7 +49,8 @@ final class EntityStoreTest {
 
   @Test
   void commandsAndRepliesHaveTheBytesOfTheProtocolPage() throws IOException {
-    String page = Files.readString(Path.of("../docs/protocols/entities.md")).replace(" ", "");
+    String page =
+        Files.readString(Path.of("../docs/internals/protocols/entities.md")).replace(" ", "");
 
     for (StoreCommand each :
         List.of(

@@ -219,7 +219,8 @@ final class ShardFormatTest {
 
   @Test
   void protocolPageShowsTheGoldenBytes() throws IOException {
-    String page = Files.readString(Path.of("../docs/protocols/sharding.md")).replaceAll("\\s", "");
+    String page =
+        Files.readString(Path.of("../docs/internals/protocols/sharding.md")).replaceAll("\\s", "");
 
     for (String name :
         List.of(

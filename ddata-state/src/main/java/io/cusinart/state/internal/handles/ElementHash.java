@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hashes set elements and map keys so that equal ones have the same hash in every JVM and build.
  * The hash decides where an element is stored, so it must never change; {@code
- * docs/protocols/state-collections.md} specifies it. Immutable once created.
+ * docs/internals/protocols/state-collections.md} specifies it. Immutable once created.
  *
  * <p>Null, zero and empty values have the hash 0, and a record leaves out such components. An
  * element therefore keeps its hash when its record gets another component.

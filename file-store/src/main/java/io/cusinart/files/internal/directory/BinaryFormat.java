@@ -23,8 +23,8 @@ import java.util.TreeMap;
 
 /**
  * The encoding of records by the positions of their components, as in {@code
- * docs/protocols/files.md}. A released record must therefore never change; a new one gets a new
- * {@link WireTag}, and a new constant is added at the end of its enum. Immutable.
+ * docs/internals/protocols/files.md}. A released record must therefore never change; a new one gets
+ * a new {@link WireTag}, and a new constant is added at the end of its enum. Immutable.
  *
  * @param <T> a record, or a sealed interface of records
  */

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares docs/protocols/channel.md with the messages that travel on channels. */
+/** Compares docs/internals/protocols/channel.md with the messages that travel on channels. */
 final class TaskDocumentTest {
 
   private static final int LAST_OF_KEY = 5;
@@ -26,7 +26,7 @@ final class TaskDocumentTest {
     while (!Files.isDirectory(root.resolve("runtime-api"))) {
       root = Objects.requireNonNull(root.getParent(), "these tests run inside the project");
     }
-    return Files.readString(root.resolve("docs/protocols/channel.md"));
+    return Files.readString(root.resolve("docs/internals/protocols/channel.md"));
   }
 
   /** Returns the bytes in the document, with the line breaks within messages removed. */

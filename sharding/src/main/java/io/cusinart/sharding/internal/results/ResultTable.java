@@ -22,8 +22,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The results of one shard, in the format of {@code docs/protocols/results.md}. Deterministic: the
- * time is the group's, and each command carries the memory limit. Called by one thread at a time.
+ * The results of one shard, in the format of {@code docs/internals/protocols/results.md}.
+ * Deterministic: the time is the group's, and each command carries the memory limit. Called by one
+ * thread at a time.
  */
 final class ResultTable implements ReplicatedStateMachine {
 
