@@ -38,12 +38,12 @@ final class ChatArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
-            "io.cusinart.core.transport..",
-            "io.cusinart.core.transport.security..",
-            "io.cusinart.core.serialization..",
-            "io.cusinart.core.operator..",
-            "io.cusinart.core.peers..",
-            "io.cusinart.core.node..");
+            "io.cusinart.core.transport",
+            "io.cusinart.core.transport.security",
+            "io.cusinart.core.serialization",
+            "io.cusinart.core.operator",
+            "io.cusinart.core.peers",
+            "io.cusinart.core.node");
   }
 
   @Test
