@@ -12,6 +12,10 @@ import java.time.Duration;
  *     DistributedComputation.withCost(cost, (text, task) -> text.lines().count());
  * }
  *
+ * <p>Without an estimate, a task is assumed to take 10 ms until the first one of its class has been
+ * measured. The submitter warns once for each computation that declares more processor time than
+ * its timeout.
+ *
  * @param cpuTime processor time on an average node; zero if unknown
  * @param memoryBytes heap needed at the peak, which a worker reserves while the task runs; zero if
  *     little or unknown

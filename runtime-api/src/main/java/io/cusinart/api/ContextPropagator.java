@@ -9,6 +9,10 @@ import java.util.Map;
  * <p>A node uses the propagators of its {@code NodeHooks} and those that {@link
  * java.util.ServiceLoader} finds. The headers of all propagators of a node form one map, so each
  * should use names of its own. An exception of a propagator is logged, and does not fail the task.
+ *
+ * <p>A class that {@code ServiceLoader} finds must be public, with a public constructor without
+ * parameters. One in a shipped build applies to the tasks of that build, so the workers need no
+ * configuration. The nodes of the {@code cusinart} command capture no headers themselves.
  */
 public interface ContextPropagator {
 

@@ -115,6 +115,11 @@ public interface ExecutionEngine extends AutoCloseable {
    * started, and the stream ends with {@link RuntimeFailure.Unavailable} after the outcomes of the
    * tasks in flight. Cancelling the subscription cancels the tasks in flight. Each subscriber runs
    * the computation on all inputs again.
+   *
+   * <p>A job delivers the outcomes that have arrived after each 10 ms in the iterator; a collection
+   * of the JDK is read without such pauses. If no worker is eligible, the inputs of a new job are
+   * rejected. A job that loses all its workers waits once for others, for the length of the
+   * timeout, and then rejects its remaining inputs without waiting.
    */
   <I, O> Flow.Publisher<Outcome<O>> map(
       DistributedComputation<I, O> computation, Iterable<? extends I> inputs, Options options);
@@ -130,6 +135,11 @@ public interface ExecutionEngine extends AutoCloseable {
    * of the inputs. Blocks. The first task that ends without a result cancels the others, and its
    * exception is thrown according to the table above, with the index of its input in the message.
    * Of the inputs that were read ahead, those with the highest declared cost start first.
+   *
+   * <p>All results are kept in the caller's heap. The call fails with {@code
+   * RuntimeFailure.Invalid} when less than a twelfth of that heap is free, or up to a quarter for
+   * large results, and the outstanding results would not fit into the free part. A call that has
+   * failed stops reading its inputs.
    *
    * @return an unmodifiable list
    * @throws RuntimeFailure if a task failed, was rejected, or its outcome is unknown
@@ -337,6 +347,11 @@ public interface ExecutionEngine extends AutoCloseable {
    * and each call of this method returns an independent view. A view is terminated when all its
    * tasks have an outcome. {@code shutdownNow} cancels them and returns an empty list, because all
    * of them were submitted already.
+   *
+   * <p>{@code invokeAll}, {@code invokeAny} and the wrappers of {@code Executors} work, but a
+   * {@code FutureTask} that is passed to {@code execute} is rejected. An adapter of {@code
+   * Executors.callable} needs {@code sun.misc.Unsafe}, or the JVM option {@code --add-opens
+   * java.base/java.util.concurrent=ALL-UNNAMED}.
    *
    * @param options apply to every task of the view
    * @throws RuntimeFailure.Invalid if an option is not supported

@@ -65,6 +65,9 @@ public sealed interface Outcome<O> {
     /**
      * No node that matches the target is up and healthy. If a matching node was only suspected, the
      * task has waited ten seconds for it to recover.
+     *
+     * <p>The task also waits that long for a worker that is joining, and it waits while a thin
+     * client's connection is interrupted.
      */
     NO_ELIGIBLE_NODE,
     /**

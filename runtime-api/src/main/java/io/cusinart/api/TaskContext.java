@@ -63,6 +63,14 @@ public interface TaskContext {
    * <p>If the body is cancelled or passes its deadline, its nested tasks are cancelled too. Nested
    * tasks that are still running when the body returns continue. A task that is retried submits its
    * nested tasks again.
+   *
+   * <p>Prefer {@code join} and {@code get} of a handle or its stages, which release the task's slot
+   * in the pool immediately. The pool takes up to 20 ms to detect other waits, such as {@code
+   * allOf}, latches and subscribers.
+   *
+   * <p>A nested task has the priority of its own options, and is not rejected because of full
+   * queues. Tasks that a thread of the body submits through another engine count as top-level
+   * tasks. Beyond the maximum depth, {@code submit} throws {@code RuntimeFailure.Invalid}.
    */
   ExecutionEngine engine();
 

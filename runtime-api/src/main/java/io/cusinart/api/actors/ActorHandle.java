@@ -36,12 +36,23 @@ import org.jspecify.annotations.Nullable;
  * <p><b>End.</b> The actor ends when any of its handles is closed, when its program ends, or when
  * its worker leaves the cluster. Only {@link ActorOptions#withRestarts} replaces the object.
  *
+ * <p>An actor that a task or another actor has spawned also lives until it is closed or the program
+ * ends. A client that is closed first delivers its queued calls. At a planned stop of the worker,
+ * an {@code AutoCloseable} object is closed while the stores still work, and before a successor
+ * starts.
+ *
+ * <p>Calls that have queued up are sent together, and their results arrive together.
+ *
  * @param <T> type of the object
  */
 public interface ActorHandle<T> extends AutoCloseable {
 
   /**
    * The function that creates the object on its worker.
+   *
+   * <p>The object may keep the factory's context, whose {@code deadline} and {@code cancelled} then
+   * answer for the running call. It may also keep the services that it gets from the context, and
+   * their open streams.
    *
    * @param <T> type of the object
    */

@@ -28,7 +28,12 @@ public final class ActorOptions {
     this.restarts = restarts;
   }
 
-  /** Returns a copy with the workers on which the actor may live. */
+  /**
+   * Returns a copy with the workers on which the actor may live.
+   *
+   * <p>Among them, the engine chooses the healthy one with the fewest actors and tasks for each
+   * processor.
+   */
   public ActorOptions withTarget(Target target) {
     return new ActorOptions(
         tasks.withTarget(requireNonNull(target, "target")), memoryBytes, restarts);
@@ -39,7 +44,12 @@ public final class ActorOptions {
     return new ActorOptions(tasks.withTimeout(timeout), memoryBytes, restarts);
   }
 
-  /** Returns a copy with the heap that the object needs, which no other actor may declare. */
+  /**
+   * Returns a copy with the heap that the object needs, which no other actor may declare.
+   *
+   * <p>The actors of a worker may declare three quarters of its heap. Tasks see only the heap that
+   * the object really uses.
+   */
   public ActorOptions withMemoryBytes(long bytes) {
     return new ActorOptions(tasks, bytes, restarts);
   }
@@ -49,6 +59,8 @@ public final class ActorOptions {
    * worker has left the cluster. All handles then call the new object, which has lost the state of
    * the old one. A factory that fails is tried again until the timeout. The node that has spawned
    * the actor must still be running.
+   *
+   * <p>The program prints a warning at each restart.
    */
   public ActorOptions withRestarts(int count) {
     return new ActorOptions(tasks, memoryBytes, count);

@@ -17,6 +17,8 @@ import java.util.concurrent.CompletionStage;
  * an actor {@linkplain ActorOptions#withRestarts with restarts}, whose factory rebuilds the state,
  * unless the object is {@link Checkpointed}.
  *
+ * <p>An object that has been superseded takes no more calls.
+ *
  * @param <T> type of the object
  */
 public interface NamedActor<T> extends ActorHandle<T> {
@@ -27,6 +29,8 @@ public interface NamedActor<T> extends ActorHandle<T> {
   /**
    * Returns a proxy whose methods are {@linkplain #call calls} of this handle. Unlike lambdas, they
    * also reach an object that another build has created.
+   *
+   * <p>The proxy's calls run one at a time, unlike reads.
    *
    * @param type an interface of the object. Interfaces and the types of parameters are matched by
    *     their simple names

@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  *       status}, and harms no other service.
  * </ol>
  *
+ * <p>A running node keeps the code that it has started with. A program that contains an edited
+ * version of the actor logs a warning.
+ *
  * @param <M> the type of the messages, usually a sealed interface of records. They may contain the
  *     same types as those of a {@link io.cusinart.core.services.RecordCodec}, and have up to 4 MiB
  */
@@ -125,6 +128,11 @@ public abstract class PeerActor<M> implements NodePlugin, Executor {
    *
    * <p>The stage completes outside the actor, and in no order with the peer's messages. To use the
    * reply in the actor, {@linkplain #ask(PeerId, Function, Duration, ReplyHandler) pass a handler}.
+   *
+   * <p>A callback on the stage has no such order even if the actor is its executor, and nothing
+   * logs its exceptions. A handler may wait for the stage, also with a full mailbox, because the
+   * reply passes the waiting messages. The actor handles nothing else meanwhile, so the request
+   * times out if it has asked itself, or if two peers wait for each other.
    *
    * @param request creates the message, with the given address as one of its components
    * @throws IllegalArgumentException if the message is too large, or would not read back equal

@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
  * <p>There are two differences: the runtime's own frames around a body are left out, and every line
  * of a message after the first is indented, so that a stack trace within a message cannot be taken
  * for the real one.
+ *
+ * <p>A long stack trace keeps its innermost 60 frames, its outermost 30, and the first frame of the
+ * user's program. An exception keeps 19 causes, its root cause and 20 suppressed exceptions, and
+ * says how many others it has. If the text would still exceed 16,000 characters, each exception
+ * keeps fewer frames and less of its message.
  */
 final class ThrowableFormatter {
 

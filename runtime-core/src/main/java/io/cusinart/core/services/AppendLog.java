@@ -12,6 +12,8 @@ import java.util.function.Consumer;
  * <p>At any time, what is durable is a prefix of all operations on all logs of the service. After a
  * failed write or fsync nothing more is written, and every later {@link #sync} reports the failure.
  * Not thread-safe; different logs can be used by different threads.
+ *
+ * <p>All logs of a service share one fsync. An entry takes 8 bytes of heap while it is in the log.
  */
 public interface AppendLog extends AutoCloseable {
 

@@ -12,6 +12,9 @@ import java.util.concurrent.CompletionStage;
  * <p>Stages complete on event loops, where nothing may block, or on virtual threads if the handler
  * of the protocol {@linkplain PeerHandler#blocks() may block}.
  *
+ * <p>The node manages the connections, their limits, the back-off of reconnections, TLS and
+ * incarnations.
+ *
  * @param <Q> the type of requests and messages
  * @param <R> the type of replies
  */
@@ -22,6 +25,9 @@ public interface PeerClient<Q, R> extends Registration {
    * the request was not sent, or the peer refused it. A call whose reply was lost or late fails
    * with {@link RuntimeFailure.Indeterminate}. A request that is too large, or that the peer says
    * will never succeed, fails with {@link RuntimeFailure.Invalid}.
+   *
+   * <p>A call is not carried out if the peer is dead, is not a member or lacks the service, or if
+   * too many calls to it are pending.
    *
    * @param timeout time until the reply must be there, including that for opening a connection
    */
@@ -38,6 +44,9 @@ public interface PeerClient<Q, R> extends Registration {
    * sent. The first ones wait for about 10 s for the connection to open. Some may be lost, and
    * those to a peer that is not a member are; {@link PeerHandler#onConnected} is called after each
    * gap.
+   *
+   * <p>The first message opens the connection. Messages wait for it up to the protocol's {@code
+   * maxQueuedBytes}.
    *
    * @throws RuntimeFailure.Invalid if the message is too large
    */
