@@ -109,7 +109,6 @@ public class Chat extends PeerActor<Chat.Message> {
     return peers().stream().filter(peer -> namesByPeer.get(peer).contains(name)).findFirst();
   }
 
-  // tag::serve
   /** Runs on the user's own thread, so it leaves all use of the fields to the actor. */
   private void serve(LineConnection user) {
     var session = new Session(user);
@@ -123,8 +122,6 @@ public class Chat extends PeerActor<Chat.Message> {
       CompletableFuture.runAsync(session::logOut, this).join();
     }
   }
-
-  // end::serve
 
   /** The dialogue with one user. Only the actor calls its methods. */
   private final class Session {

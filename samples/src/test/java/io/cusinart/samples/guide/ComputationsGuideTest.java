@@ -86,7 +86,6 @@ class ComputationsGuideTest {
 
   // end::record
 
-  // tag::blocking
   /** Waits for something outside, and computes hardly anything. */
   record Fetch() implements DistributedComputation<String, String> {
 
@@ -100,8 +99,6 @@ class ComputationsGuideTest {
       return ComputationCost.cpu(Duration.ofMillis(50)).asBlocking();
     }
   }
-
-  // end::blocking
 
   // tag::outcome
   static String describe(Outcome<Long> outcome) {
@@ -143,11 +140,9 @@ class ComputationsGuideTest {
 
   @Test
   void aLambdaIsAComputation() throws Exception {
-    // tag::lambda
     String mark = "!";
     CompletionStage<String> shout =
         engine.execute((String text, TaskContext task) -> text + mark, "hello");
-    // end::lambda
 
     assertThat(await(shout)).isEqualTo("hello!");
   }
@@ -353,7 +348,6 @@ class ComputationsGuideTest {
         engine.submit(
             new CountLines("error"), PAGE, options -> options.withTarget(Target.node("local-2")));
     handle.join();
-    // tag::explain
     System.out.println(handle.explain());
 
     Placement first = handle.explain().placements().getFirst();
@@ -361,7 +355,6 @@ class ComputationsGuideTest {
       System.out.println(
           candidate.node() + " " + candidate.veto().orElse("could have been chosen"));
     }
-    // end::explain
 
     assertThat(first.chosen()).hasToString("local-2");
     assertThat(handle.explain().toString())

@@ -74,7 +74,6 @@ class ServiceGuideTest {
 
   // end::board
 
-  // tag::seeds
   @Test
   void allBoardsAreRightAfterConnectionsWereLost() {
     for (long seed = 1; seed <= 100; seed++) {
@@ -94,8 +93,6 @@ class ServiceGuideTest {
           .containsEntry(cluster.node(3).id(), boards.get(2).mine);
     }
   }
-
-  // end::seeds
 
   @Test
   void failureOfCallTellsWhatToDoNext() {
