@@ -57,6 +57,11 @@ import java.util.stream.Stream;
  * record, list or {@code Map.Entry} of these. Null, arrays, records with their own {@code equals}
  * and other classes fail the task. Operations by key spill to disk if the heap is too small.
  *
+ * <p>To group missing values, put them into a record, whose components may be null.
+ *
+ * <p>Each element is encoded with everything that it refers to, so pass data that all elements need
+ * as a shared value.
+ *
  * @param <T> type of the elements, which must be serializable where they are shuffled, cached or
  *     returned
  */
@@ -225,6 +230,11 @@ public final class Dataset<T> implements AutoCloseable {
    * fewer. An operation throws {@link RuntimeFailure.Invalid} if the numbers of partitions before
    * and after it have a product above 250,000; the default stays below that.
    *
+   * <p>Lower the number if you reduce hundreds of small sources and then cache or write the result,
+   * because each pair of tasks before and after a shuffle has a fixed cost. On a large cluster, a
+   * small collection gets only 64 hidden partitions or a few more, so raise the number if each of
+   * its keys takes long after the shuffle.
+   *
    * @throws IllegalArgumentException unless {@code count} is 1 to 65,536
    */
   public Dataset<T> withShufflePartitions(int count) {
@@ -300,6 +310,9 @@ public final class Dataset<T> implements AutoCloseable {
   /**
    * Returns the results of a function of each key and its elements, which are stably sorted and may
    * exceed the heap. The results of one key are read to their end and closed before the next call.
+   *
+   * <p>Pass {@code (_, _) -> 0} if the order does not matter. An ordering computes its keys for
+   * each comparison, so parse text before this operation.
    */
   public <K, R> Dataset<R> mapGroups(
       Mapper<? super T, ? extends K> key, Ordering<? super T> order, GroupFunction<K, T, R> f) {
@@ -313,6 +326,12 @@ public final class Dataset<T> implements AutoCloseable {
    * is faster if {@code other} is the smaller dataset. The result has the options of this dataset,
    * or else those of the other. If the keys of the two sides have no type in common, such as {@code
    * Integer} and {@code Long}, computing any join fails with a message that names both.
+   *
+   * <p>For a full outer join, map both datasets to one type, and call {@code union} and then {@code
+   * mapGroups}.
+   *
+   * <p>Each side of a join or a union is computed by itself, even if both derive from one dataset;
+   * only a common shuffle or cache runs once.
    */
   public <U, K, R> Dataset<R> join(
       Dataset<U> other,
@@ -365,6 +384,8 @@ public final class Dataset<T> implements AutoCloseable {
   /**
    * Like {@link #cache}, but the workers also keep the decoded elements while they have room, which
    * makes later passes faster. Tasks then share the elements, so these <b>must not be modified</b>.
+   *
+   * <p>A partition that does not fit into {@code shared.max-memory} is still decoded for each pass.
    */
   public Dataset<T> cacheDecoded() {
     return cache(new PartitionReaders.OfDecodedCache<T>());
@@ -432,6 +453,10 @@ public final class Dataset<T> implements AutoCloseable {
    * Starts to compute this dataset, and returns its elements in order. The stream blocks while it
    * fetches the next partition. <b>Close it</b>, which cancels the remaining tasks and releases
    * their results.
+   *
+   * <p>The first element of a partition is returned when that partition is complete. To look at a
+   * few elements of large partitions, limit them on the workers, as in {@code mapPartitions((_,
+   * part, _) -> part.limit(3))}.
    */
   public Stream<T> stream() {
     return stream(/* mayWait= */ false);

@@ -100,6 +100,12 @@ public final class CsvFormat {
    * logged with its line by the node that reads it. After a malformed quote, reading continues in
    * the line that follows the record's first line.
    *
+   * <p>Some faults remain errors, because skipping could lose valid records. A malformed header is
+   * an error, and so are bytes that are not text in the charset. An invalid record whose later
+   * lines look like records is an error unless the format is {@code withQuotes()}, since stray
+   * quotes may have merged them. A table in which about two thirds of the records or more are
+   * invalid, as below a title, is an error unless the format is {@code withoutTitleCheck()}.
+   *
    * @param max the number of records that may be skipped in each object; one more is an error
    * @throws IllegalArgumentException if {@code max} is negative
    */

@@ -139,6 +139,16 @@ public interface ObjectStore {
    * <p>An object that begins like gzip is decompressed. Such an object, and one in a multi-byte
    * charset other than UTF-8, is read whole by its first split, and its other splits are empty.
    *
+   * <p>All members of a gzip object are decompressed, and zeros between them are skipped. A cut-off
+   * member or other trailing data is an error.
+   *
+   * <p>A byte order mark selects UTF-8, UTF-16 or UTF-32. It is also dropped at the start of a
+   * later line, as in joined files. A zero in the first line, as in tar, zip or UTF-16 without a
+   * mark, is an error, unless it is in a quoted CSV field or beyond byte 256. So is UTF-16 that was
+   * appended to UTF-8, as by {@code >>} in Windows PowerShell.
+   *
+   * <p>The message of a failure has the key, the position and the cause.
+   *
    * @param charset applies unless the text begins with a byte order mark, which is dropped
    */
   default Stream<String> lines(Split split, Charset charset) {

@@ -5,6 +5,11 @@ import io.cusinart.files.internal.text.Glob;
 /**
  * The objects that a job reads, and how they are divided. Immutable.
  *
+ * <p>The markers are {@code _SUCCESS}, {@code _temporary}, {@code _metadata}, {@code
+ * _common_metadata}, {@code _spark_metadata}, {@code _delta_log}, {@code _started_N}, {@code
+ * _committed_N}, {@code _committed_vacuumN}, {@code _orc_acid_version}, {@code _metadata_acid} and
+ * {@code _impala_insert_staging}.
+ *
  * @param glob the pattern of whole keys. {@code *} matches any characters except {@code /}, {@code
  *     **} any at all, and {@code ?} one. {@code [a-z]} and {@code [!a-z]} match one of a set, and
  *     <code>{a,b}</code> one of several patterns. A backslash makes the next character literal

@@ -9,6 +9,8 @@ package io.cusinart.api;
  * worker that has the result dies, the result is computed again, so its computation must be
  * deterministic. The handle cannot be part of a task's result, a shared value or replicated state.
  *
+ * <p>A handle that a task has created is closed when its attempt ends.
+ *
  * @param <T> type of the result
  */
 public interface SharedResult<T> extends Shared<T> {

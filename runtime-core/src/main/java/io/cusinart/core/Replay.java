@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * <p>The body runs on the calling thread and with the caller's classes, so that a debugger stops at
  * its breakpoints. Nested tasks and services use a new local node, not the original cluster.
  * Replaying a file runs code, so only replay files that you trust.
+ *
+ * <p>The file does not contain the original build, so the class that declares a lambda must not
+ * have changed at all. Only its owner can read the file.
  */
 public final class Replay {
   private static final Logger LOG = LoggerFactory.getLogger(Replay.class);

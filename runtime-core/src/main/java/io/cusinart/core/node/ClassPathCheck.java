@@ -103,6 +103,9 @@ final class ClassPathCheck {
    * Refuses a Pekko on which a node cannot run, and warns of a later minor version, in which the
    * internals that a node uses may have changed.
    *
+   * <p>Different patch versions only cause a warning, except that {@code pekko-actor} 1.7.0 is
+   * refused beside later cluster modules.
+   *
    * @throws RuntimeFailure.Invalid if a module is older, has another major version, or has another
    *     minor version than the other modules, or if the JVM denies {@code sun.misc.Unsafe}
    */

@@ -19,6 +19,10 @@ import java.util.UUID;
  * <p>A worker calls the factory when a task first asks for the value, and closes the value when the
  * program ends. All tasks of the program on that worker use the value, so it must be thread-safe.
  *
+ * <p>If the factory fails or its task is cancelled, the next task calls it again. Prefer this
+ * handle to a static field, which nothing closes, and whose class stays unusable for the rest of
+ * the run if its initializer fails.
+ *
  * @param <T> type of the value
  */
 public interface PerWorker<T> {

@@ -10,6 +10,10 @@ package io.cusinart.core.program;
  * resource {@code META-INF/services/io.cusinart.core.program.ValueSerializer}, which {@code
  * cusinart submit} writes for the source files that it compiles.
  *
+ * <p>An implementation need not be public. Because {@code deserialize} receives the class of the
+ * original value, one serializer of protobuf's {@code Message} serves all messages, by calling
+ * {@code type.getMethod("parseFrom", byte[].class)}.
+ *
  * @param <T> type of the values
  */
 public interface ValueSerializer<T> {
