@@ -18,7 +18,6 @@ class ReportSchedule {
     this.engine = engine;
   }
 
-  // tag::schedule
   @Scheduled(cron = "*/10 * * * * *")
   void writeReport() {
     // A timer may fire slightly early.
@@ -28,5 +27,4 @@ class ReportSchedule {
     Options once = Options.DEFAULT.withDelivery(Delivery.effectivelyOnce("report/" + period));
     engine.submit(report, period, once).join();
   }
-  // end::schedule
 }
