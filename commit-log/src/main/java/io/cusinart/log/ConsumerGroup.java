@@ -99,7 +99,13 @@ public final class ConsumerGroup {
     return target;
   }
 
-  /** Returns a copy whose processor runs its tasks with these options. */
+  /**
+   * Returns a copy whose processor runs its tasks with these options.
+   *
+   * <p>At-most-once delivery prevents the repeat of a task that has failed, or has timed out after
+   * its start. A record can still run again after an unknown outcome, a dropped result or a crash
+   * of the processor.
+   */
   public ConsumerGroup withOptions(Options tasks) {
     return with(new TaskSettings(tasks, settings.keyOrder(), settings.maxRepeats()));
   }
@@ -108,6 +114,11 @@ public final class ConsumerGroup {
    * Returns a copy whose processor repeats a record at most this often after a failure or timeout
    * that an outage may have caused. The record has then failed; see {@link #failuresTo}. By default
    * there is no limit. Each repeat is a new task, with the attempts that its delivery allows.
+   *
+   * <p>A timeout counts as an outage if the task has not started, a worker is newly suspected, or
+   * the logs do not answer. Repeats are half a second or more apart, and a processor that takes
+   * over counts again from zero. A task that was rejected or has an unknown outcome is always
+   * repeated, and is not counted.
    *
    * @throws IllegalArgumentException if the number is negative
    */
@@ -119,6 +130,11 @@ public final class ConsumerGroup {
    * Returns a copy whose processor runs the records of each key one after another, in the order of
    * their offsets. A record that is repeated holds back the later ones of its key. Records with
    * different keys, or with a null or empty one, still run concurrently. Tasks are not hedged.
+   *
+   * <p>Each record of a key takes a round trip to a worker, so a log with few keys is processed
+   * more slowly. After a crash or a takeover, each key's records since the last commit run again in
+   * order. If a worker falls silent with a task, the processor waits up to a minute for its return
+   * or removal before it starts further records.
    */
   public ConsumerGroup inKeyOrder() {
     return with(new TaskSettings(settings.options(), true, settings.maxRepeats()));

@@ -33,6 +33,16 @@ import org.slf4j.LoggerFactory;
  * <p>Of several processors of one group, one works and the others stand by. It waits while the log
  * or the cluster is unavailable, and stops when it is closed or a record fails without a log for
  * failures.
+ *
+ * <p>It runs one record for each 4 MiB of its heap at a time, and at most 1,000. Records run up to
+ * about 10,000 offsets ahead of the last commit, or fewer if they are large, and the offset of one
+ * that holds up its group is logged after 30 s. The first, tenth, hundredth failure and so on are
+ * logged. While other records run, results are collected for up to 50 ms, so that they share an
+ * append and a commit.
+ *
+ * <p>Results that wait for an earlier record take at most a sixteenth of the heap, between 4 and
+ * 256 MiB, and the records that are read ahead about a quarter as much. With large results, fewer
+ * records run at a time. A result that does not fit is dropped, and its record runs again.
  */
 public final class LogProcessor implements AutoCloseable {
 

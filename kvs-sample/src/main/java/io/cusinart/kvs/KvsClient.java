@@ -43,6 +43,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The arrays of keys and values may be reused when a call has returned. A read may overtake a
  * write whose stage has not completed.
+ *
+ * <p>Each call goes to the leader of its key's shard, and concurrent calls are batched.
  */
 public final class KvsClient implements AutoCloseable {
 

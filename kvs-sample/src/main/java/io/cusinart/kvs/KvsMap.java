@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The bulk methods of the map and its views write in batches, in any order and not atomically,
  * so a predicate may not see the earlier removals. Those of the values and entries do not remove a
  * key that has changed after it was tested.
+ *
+ * <p>Count the keys with {@code size()}, because a stream reads them all.
  */
 public final class KvsMap extends AbstractMap<String, String>
     implements ConcurrentMap<String, String> {

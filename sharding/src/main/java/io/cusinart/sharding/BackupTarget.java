@@ -9,7 +9,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Set;
 
-/** The destination of a backup. Immutable; methods block. */
+/**
+ * The destination of a backup. Immutable; methods block.
+ *
+ * <p>Symbolic links are followed, and an existing file is replaced only by a complete backup, which
+ * only its owner can read. A backup to or from a pipe is staged in the temporary directory. A named
+ * pipe must get a reader within 10 s.
+ */
 record BackupTarget(OutputFile output) {
 
   static final Path STANDARD_STREAM = Path.of("-");

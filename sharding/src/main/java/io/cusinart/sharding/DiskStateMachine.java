@@ -13,6 +13,12 @@ import java.util.Optional;
  * copy of another replica.
  *
  * <p>Followers also answer {@link #watch}.
+ *
+ * <p>Put checksums into the content, and call {@code ShardFiles.repair} when one fails; a scrub
+ * finds the remaining damage within a day. Read files only in an action that is passed to {@code
+ * ShardFiles.submit}. While {@code ShardFiles.hasSpace} is false, {@code prepare} should replace
+ * the commands that add data. Commands wait while a shard has more than 16 MiB of queued appends,
+ * or less with a small heap.
  */
 public interface DiskStateMachine extends ReplicatedStateMachine {
 

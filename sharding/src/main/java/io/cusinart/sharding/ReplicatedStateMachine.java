@@ -14,6 +14,11 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Its state and replies may depend only on its commands and their times: not on clocks, random
  * numbers, the order of a hash map or the node.
+ *
+ * <p>The argument {@code timeMillis} counts the time during which the shard has had a leader. It
+ * never decreases from one command to the next, and the time that queries see is preserved across
+ * elections. After a restart of the replicas it continues from the log, which is at most 5 s behind
+ * the last query, or 60 s in an idle shard.
  */
 public interface ReplicatedStateMachine {
 
@@ -68,6 +73,8 @@ public interface ReplicatedStateMachine {
    * Returns the approximate size of the state in the heap: 0 only if it holds no data, negative if
    * unknown. Must be cheap. The size is used to place replicas, and to free disk space after the
    * state has shrunk.
+   *
+   * <p>When the size has halved, a snapshot is written immediately.
    */
   default long sizeBytes() {
     return -1;

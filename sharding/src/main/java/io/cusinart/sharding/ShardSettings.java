@@ -7,6 +7,11 @@ import java.time.Duration;
 /**
  * Settings of {@link ReplicatedShards}. Immutable.
  *
+ * <p>The defaults are 12 shards with 3 replicas, a timeout of 10 s, 16 MiB between snapshots, 10
+ * minutes before a dead node is replaced, and batching. A log grows at least by the size of its
+ * previous snapshot. Up to {@code snapshotBytes} of it are cached, or less if all caches would take
+ * over an eighth of the heap.
+ *
  * @param space number of shards and replicas, fixed when the shards are first used
  * @param timeout time within which a command or query is carried out or fails
  * @param snapshotBytes size of a shard's log at which it is replaced by a snapshot

@@ -9,6 +9,11 @@ import java.util.Optional;
  * A batch for a shard whose disks are full. Operations that store a value are refused before they
  * are sent: a command takes space in the log even if the replicas refuse it, or if it replaces a
  * value. Immutable.
+ *
+ * <p>Overwrites and counters are refused too, because each write is appended to a log, and a
+ * transaction with such a command is discarded as a whole. Reads, {@code DEL}, {@code FLUSHALL},
+ * {@code RENAME}, expiry and backups continue. Deleted keys free their space with the shard's next
+ * snapshot.
  */
 record FullDiskBatch(StoreBatch batch) {
 

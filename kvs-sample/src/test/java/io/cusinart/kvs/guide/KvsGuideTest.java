@@ -68,7 +68,6 @@ final class KvsGuideTest {
   }
 
   private static void useFromAnotherProgram(String address) {
-    // tag::connect
     try (KvsClient client = KvsClient.connect(address)) { // such as "127.0.0.1:16379"
       BlockingKvsClient store = client.blocking();
       boolean isNew = store.put(Bytes.of("session"), Bytes.of("ada")).created();
@@ -76,7 +75,6 @@ final class KvsGuideTest {
       assertThat(isNew).isTrue();
       assertThat(visits).isOne();
     }
-    // end::connect
   }
 
   private static void watchFromAnotherProgram(String address) {

@@ -15,6 +15,9 @@ public interface Due {
    * Returns the time from which the entity is due; empty if it has nothing to do. Called whenever
    * this state is saved, and must depend only on the state. If it throws or returns null, the
    * command fails and nothing is saved.
+   *
+   * <p>If this method is added or edited, existing entities get their new times with their next
+   * save. A save by a version that does not implement this interface drops the time.
    */
   Optional<Instant> dueAt();
 }

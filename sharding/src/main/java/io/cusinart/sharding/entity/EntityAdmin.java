@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Inspects, backs up and restores the stored entities of a running cluster, without the
  * application's classes. Thread-safe. Methods block, and throw {@code RuntimeFailure}.
  *
+ * <p>It needs a real node. A restore can be repeated, and its cluster may have another number of
+ * shards than that of the backup.
+ *
  * @see Entities#admin
  */
 public final class EntityAdmin {

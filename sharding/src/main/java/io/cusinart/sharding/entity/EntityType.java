@@ -95,6 +95,8 @@ public interface EntityType<C, R> {
    * <p>The number of concurrent tasks grows until more of them finish no more per second. If they
    * share a pool of connections or a slow server, prefer {@link #runWhenDue(int, DueTask)}.
    *
+   * <p>On a simulated cluster, a task must not block.
+   *
    * @throws RuntimeFailure.Invalid if the entities are in memory, their state cannot be {@code
    *     Due}, or a task with shipped code has declared them
    */

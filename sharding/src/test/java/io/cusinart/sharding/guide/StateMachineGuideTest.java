@@ -25,7 +25,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The code of the guide to replicated state machines; its regions stand there word for word. */
 final class StateMachineGuideTest {
 
-  // tag::machine
   /** Sells the seats of concerts. A command is the name of a concert, its reply the seat. */
   static final class Tickets implements ReplicatedStateMachine {
 
@@ -68,8 +67,6 @@ final class StateMachineGuideTest {
       return Integer.toString(number).getBytes(StandardCharsets.UTF_8);
     }
   }
-
-  // end::machine
 
   private static ReplicatedShards open(KernelServices node) {
     // tag::open

@@ -2,7 +2,12 @@ package io.cusinart.state.internal.handles;
 
 import java.time.Duration;
 
-/** Limits the share of time in which one subscription reads a large value. Not thread-safe. */
+/**
+ * Limits the share of time in which one subscription reads a large value. Not thread-safe.
+ *
+ * <p>If reading the value repeatedly takes 2 ms or more, each read is followed by a pause three
+ * times as long, up to 5 s.
+ */
 final class ReadPacing {
 
   private static final long SLOW_NANOS = Duration.ofMillis(2).toNanos();

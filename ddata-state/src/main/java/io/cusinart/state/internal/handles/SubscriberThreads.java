@@ -14,6 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>They are platform threads, because virtual threads are not preempted, and also run replication
  * and health checks. The pool doubles while work waits, so a subscriber that blocks or loops does
  * not stop the others. Idle threads end, so the pool needs no closing.
+ *
+ * <p>If 256 subscribers block or loop at once, further ones run on virtual threads, and must not
+ * compute for long.
  */
 public final class SubscriberThreads implements Executor {
 

@@ -8,6 +8,9 @@ import java.util.function.LongSupplier;
  * The wall clock for expiry times. A clock that is ahead of most other servers is set back, so that
  * it does not delete data. One that is behind is not advanced: the measured difference may be out
  * of date, and expiry cannot be undone. Thread-safe.
+ *
+ * <p>This needs three or more servers, and a lead of more than 1 s. Detection takes a few seconds,
+ * during which a clock that has jumped ahead expires keys early.
  */
 public final class ClusterWallClock implements LongSupplier {
 

@@ -5,7 +5,15 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
 
-/** Identifies a command for which a state machine has thrown. Its state may be half changed. */
+/**
+ * Identifies a command for which a state machine has thrown. Its state may be half changed.
+ *
+ * <p>An operator's decision to skip a command is logged, so it reaches replicas that are down. Each
+ * replica then rebuilds its state without the command in a new state machine, so changes made
+ * before the exception disappear. If a command throws on some nodes only, the others continue, and
+ * the affected replicas stop until their nodes are restarted. Showing a command needs the role
+ * {@code operate}, because it reveals the first 256 bytes.
+ */
 final class CommandFailure extends RuntimeException {
 
   private static final long serialVersionUID = 1;
