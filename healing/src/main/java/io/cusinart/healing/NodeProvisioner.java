@@ -9,6 +9,9 @@ import io.cusinart.healing.plan.RecoveryStep;
  *
  * <p>Two reconcilers may run at once, for example after a pause. The provisioner fences them by
  * optimistic concurrency control: of two steps that name the same version, it applies one.
+ *
+ * <p>A provisioner must limit the rate of restarts, and should report a node as {@code STARTING}
+ * while it waits for a machine.
  */
 public interface NodeProvisioner {
 

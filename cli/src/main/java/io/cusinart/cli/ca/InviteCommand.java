@@ -33,7 +33,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Writes the secret file with which another machine or user joins a cluster. */
+/**
+ * Writes the secret file with which another machine or user joins a cluster.
+ *
+ * <p>The command does not contact the cluster. An invitation still works with changed line ends, or
+ * as UTF-16 with a byte order mark. A damaged one is refused.
+ */
 @Command(
     name = "invite",
     mixinStandardHelpOptions = true,

@@ -19,7 +19,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Injects a fault into a cluster of {@code up} under load and measures the recovery. */
+/**
+ * Injects a fault into a cluster of {@code up} under load and measures the recovery.
+ *
+ * <p>The drill connects as a client, and submits 60 tasks of 50 ms per second for each node. A
+ * partition lasts until the majority has removed the node.
+ */
 @Command(
     name = "drill",
     mixinStandardHelpOptions = true,

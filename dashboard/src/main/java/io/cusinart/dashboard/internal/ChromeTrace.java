@@ -12,6 +12,10 @@ import java.util.stream.Collectors;
 /**
  * The reply to {@code /api/trace}: the timeline in Chrome's Trace Event Format. Immutable. A worker
  * is a process, and a row of attempts that do not overlap is a thread.
+ *
+ * <p>If the trace may lack attempts of a worker, the name of that process and {@code
+ * otherData.incompleteWorkers} say so. The trace has neither exception messages nor values of
+ * inputs.
  */
 record ChromeTrace(Coverage otherData, List<Event> traceEvents) {
 

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The latest failures that the workers have listed, which outlast their workers here. Thread-safe.
  * Does no I/O.
+ *
+ * <p>Of the input of an isolated task, a failure shows only the size, unless the input consists of
+ * types of the JDK.
  */
 final class FailureLog {
   static final int MAX_KEPT = 1_000;

@@ -24,6 +24,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>With a data directory, changed values are stored there and applied again when their module
  * registers after a restart.
+ *
+ * <p>Values may depend on each other, such as a minimum and a maximum. After a restart and on a new
+ * node, they are applied one at a time, in an order that the module accepts. If no such order
+ * exists, the node logs the values that it refuses.
  */
 public final class Configurators {
 

@@ -8,6 +8,9 @@ import java.util.TreeMap;
 /**
  * A module of live settings whose values are the components of an immutable record. Thread-safe.
  *
+ * <p>If the record's constructor throws an {@code IllegalArgumentException}, the operator sees its
+ * message.
+ *
  * @param <S> the type of the record
  */
 public final class RecordConfigurator<S> implements DynamicConfigurator {

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The metrics of a node and its JVM in Prometheus's format. It needs Micrometer, which is an
  * optional dependency. Thread-safe.
+ *
+ * <p>Garbage collections are counted from the first scrape on. Of Micrometer's names, {@code
+ * promtool check metrics} objects to {@code process_cpu_time_ns_total} and {@code
+ * system_cpu_count}, so {@code process_cpu_seconds_total} and {@code system_cpus} are preferable.
  */
 final class PrometheusMetrics extends MicrometerMetrics {
 
