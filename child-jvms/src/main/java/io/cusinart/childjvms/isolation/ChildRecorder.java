@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes the recordings of a child JVM for {@code cusinart hotspots}, on a thread of its own. A
  * child may be killed at any time, so it saves them while they run. Thread-safe.
+ *
+ * <p>A child that crashes or is killed loses its last second, or at most the last fifth of its
+ * time. The report counts the children whose samples are missing.
  */
 final class ChildRecorder {
   private static final Duration MIN_SAVE_INTERVAL = Duration.ofSeconds(1);

@@ -10,6 +10,8 @@ import java.util.function.Consumer;
  * JVM's default if they all fit, and otherwise the largest that do, because the limits of stored
  * data depend on the heap. Nodes that are added later divide the rest, and leave one share for
  * further growth. A node keeps its heap when it is restarted. Used on the supervisor's loop only.
+ *
+ * <p>If the reconciler may act, the planned nodes are {@code scaling.max}.
  */
 final class HeapPolicy {
   /** The memory of a node outside its heap, and also that of {@code up} itself. */

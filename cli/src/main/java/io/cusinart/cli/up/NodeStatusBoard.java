@@ -11,7 +11,11 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Publishes the latest status of all nodes to waiting threads. Thread-safe. */
+/**
+ * Publishes the latest status of all nodes to waiting threads. Thread-safe.
+ *
+ * <p>On an overloaded machine, the wait for the first node is up to eight times as long.
+ */
 final class NodeStatusBoard {
 
   private final ReentrantLock lock = new ReentrantLock();

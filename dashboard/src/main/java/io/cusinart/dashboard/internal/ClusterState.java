@@ -24,8 +24,13 @@ import org.jspecify.annotations.Nullable;
 /** Everything that the dashboard has learned, within fixed limits. Thread-safe. Does no I/O. */
 final class ClusterState {
   static final long RETENTION_MILLIS = 600_000;
+
+  /** The number of completed attempts in the history. */
   static final int MAX_BARS = 20_000;
+
+  /** The number of other attempts in the history. */
   static final int MAX_EXCEPTIONAL_BARS = 2_000;
+
   private static final int MAX_SAMPLES = 600;
   private static final Set<String> MEMBERSHIP_EVENTS = Set.of("joined", "back", "left", "removed");
 

@@ -5,6 +5,11 @@ package io.cusinart.core.engine;
  * an equal share get no further calls, so that a flood to one slows no other. Thread-safe.
  */
 final class CallBudget {
+
+  /**
+   * The size of a node's unanswered calls, unless a sixteenth of the heap is less. Beyond it, the
+   * callers of the actors with the longest queues wait.
+   */
   private static final long MAX_BYTES = 16 << 20;
 
   private final long maxBytes;

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread loads a value while the others that need it wait. Values that were not used
  * recently are evicted (the clock algorithm), but stay available until they are garbage-collected,
  * so that a value that a running task still refers to is not loaded a second time.
+ *
+ * <p>A node's cache holds a sixteenth of its heap, or one larger value.
  */
 final class ValueCache {
 

@@ -15,6 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * one in twenty exceeds three times the mean, which matches the budget of one hedge per twenty
  * tasks. Only tasks with a declared or measured run time are hedged.
  *
+ * <p>A task gets one hedge, and one more for each copy that has failed, was lost or did not start.
+ * A hedge away from an avoided worker, or after 30 s and ten times the prediction, may also use the
+ * budget for moves.
+ *
  * @see <a href="https://doi.org/10.1145/2408776.2408794">Dean and Barroso, "The Tail at Scale":
  *     hedged requests</a>
  */

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Publishes the progress of one task. A subscriber first receives the latest report, if there is
  * one. Guarded by the lock of the task.
+ *
+ * <p>Each subscriber has a buffer of 256 reports, and misses those that do not fit.
  */
 final class ProgressPublisher implements Flow.Publisher<Progress> {
 

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * held there does not count towards their timeout. Thread-safe.
  */
 public final class TaskGroup {
+
+  /** The size of the unread outcomes of a stream at which its job pauses. */
   private static final long MAX_UNREAD_BYTES = 16L << 20;
 
   /** The call that has started a job. */

@@ -5,7 +5,11 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The health check for due entities whose tasks keep failing, on their leader. Thread-safe. */
+/**
+ * The health check for due entities whose tasks keep failing, on their leader. Thread-safe.
+ *
+ * <p>It warns when the task of an entity has failed three times in a row.
+ */
 final class DueTaskHealth {
 
   static final String CHECK = "entity-tasks";

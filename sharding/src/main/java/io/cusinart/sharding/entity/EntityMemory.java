@@ -19,6 +19,10 @@ import org.slf4j.LoggerFactory;
  * Limits the memory of stored entities. Each shard gets an equal share of a worker's limit, so that
  * its leader can decide alone and still protect the followers. The share is smaller while other
  * services use the memory budget of a replica's node. Thread-safe.
+ *
+ * <p>The types of a state's components count only towards the memory limit, and not towards the 256
+ * KiB of a state. They take about 10 bytes plus the name for each component that holds numbers,
+ * times or bytes.
  */
 final class EntityMemory {
 

@@ -12,6 +12,12 @@ import java.util.function.Supplier;
 /**
  * Limits the memory of replicated state to a fraction of the heap of the smallest worker, since
  * each worker holds all of it, and to what the workers' memory budgets leave. Thread-safe.
+ *
+ * <p>A counter takes about 250 bytes of heap and an element of a set or map about 290, plus the key
+ * and the value. Without data directories and a cluster size, each run of a worker leaves about 44
+ * bytes in every bucket that it wrote to. That is 44 KiB for a large collection, or 160 MiB a year
+ * for ten workers that are replaced daily. This memory counts in the health warning, but causes no
+ * write to be refused.
  */
 final class MemoryLimit {
 

@@ -27,6 +27,8 @@ import java.util.stream.Collectors;
 final class RepairPass {
 
   private static final int MAX_LOST_CHUNKS = 10_000;
+
+  /** The number of lost keys that {@code files status} lists for each shard and node. */
   private static final int MAX_LOST_KEYS = 100;
 
   private final FileStore store;

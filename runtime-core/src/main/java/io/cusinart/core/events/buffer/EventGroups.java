@@ -6,6 +6,9 @@ import java.util.regex.Pattern;
 /**
  * Divides events into the groups that compete for room in an {@link EventBuffer}. It goes by kind
  * and text, so that it also applies to the events that another node has sent. Pure.
+ *
+ * <p>Routine events are clients that join and leave, builds that are loaded and unloaded, and
+ * programs that start and finish.
  */
 public final class EventGroups {
 

@@ -36,6 +36,9 @@ import java.util.stream.Gatherers;
 /**
  * Answers the calls of other nodes, and deletes the results whose owners have left or no longer
  * need them. Thread-safe.
+ *
+ * <p>A node records at most ten {@code recompute} events in 10 s. Those of a client are also
+ * recorded by the workers.
  */
 final class BlockServer {
 

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs each numbered batch once, and repeats its answer for its copies. Thread-safe. */
 final class BatchRunner {
+
+  /** The pairs of a node and an actor whose last answers are kept for repeated batches. */
   private static final int MAX_CALLERS = 100_000;
 
   /** The answers may take this fraction of the heap. */

@@ -27,7 +27,9 @@ public final class StackCommands {
   /** The verb that returns a list of {@link ProgramThreads.Shown threads}. */
   public static final String THREADS = "threads";
 
+  /** The number of groups of alike threads that a worker reports. The rest is omitted. */
   private static final int MAX_THREADS = 300;
+
   private static final int MAX_FRAMES = 200;
   private static final int MAX_ATTEMPTS = 20_000;
 

@@ -23,8 +23,13 @@ import java.util.stream.Stream;
  * separately, so that many attempts of one kind do not hide the others, such as a straggler.
  */
 public final class AttemptHistory {
+
+  /** The number of latest attempts that are kept, in memory. */
   static final int CAPACITY = 4_096;
+
+  /** The attempts of each kind that are recorded at once, before the steady rate applies. */
   static final int BURST = 200;
+
   static final int PER_SECOND = 50;
   private static final long LONG_NANOS = 50_000_000;
 

@@ -13,7 +13,11 @@ import java.util.SequencedMap;
  * all their attempts and not a sample. Thread-safe.
  */
 final class TimedRuns {
+
+  /** The number of latest runs whose slowest inputs a worker keeps. */
   static final int MAX_RUNS = 16;
+
+  /** The number of job names whose mean times are kept. */
   static final int MAX_JOBS = 256;
 
   private record Kept(NotableInput input, String computation) {}

@@ -35,7 +35,12 @@ public final class TraceService {
   /** The maximum number of tasks in a query. */
   public static final int MAX_TASKS = 64;
 
+  /**
+   * The size of the placements that a client hands over, which is several hundred tasks with three
+   * workers.
+   */
   private static final int MAX_HANDOVER_BYTES = 512 * 1_024;
+
   private static final int MAX_ARCHIVE_BYTES = 4 * MAX_HANDOVER_BYTES;
   private static final int COPIES = 2;
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(1);

@@ -15,7 +15,11 @@ final class AvoidanceReports {
 
   static final String HEALTH_CHECK = "avoided";
   static final Duration LIFETIME = Duration.ofSeconds(4);
+
+  /** The number of submitters whose reasons are shown. Further ones are omitted. */
   static final int MAX_SUBMITTERS = 16;
+
+  /** The number of computations that are shown for each submitter. */
   static final int MAX_COMPUTATIONS = 8;
 
   private record Report(List<AvoidanceReason> reasons, long nanos) {}

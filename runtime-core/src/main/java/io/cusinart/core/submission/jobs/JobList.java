@@ -5,7 +5,10 @@ import java.util.List;
 
 /** The running and recent jobs that a node has heard of. Thread-safe. */
 final class JobList {
+
+  /** The number of jobs beyond which the oldest finished one is dropped. */
   static final int MAX_JOBS = 200;
+
   private static final long SILENCE_NANOS = 10_000_000_000L;
 
   private record Report(JobStatus status, long nanos) {}
