@@ -1,4 +1,7 @@
-/** Connections from a command to a cluster on other machines, directly or through SSH. */
+/**
+ * Connections from a command to a cluster on other machines, directly or through SSH, and queries
+ * to all of its workers.
+ */
 @NullMarked
 package io.cusinart.cli.remote;
 
