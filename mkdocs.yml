@@ -44,6 +44,7 @@ nav:
       - Overview: README.md
       - docs/guide/first-steps.md
       - examples/README.md
+      - All pages: docs/README.md
   - Guides:
       - Writing programs:
           - docs/guide/choosing.md
@@ -106,13 +107,9 @@ nav:
           - docs/failures.md
           - docs/health-checks.md
           - docs/log-messages.md
-          - docs/client-connections.md
-          - docs/healing-reference.md
       - Programs:
           - docs/what-is-copied.md
           - docs/task-reference.md
-          - docs/scheduling.md
-          - docs/serialization.md
           - docs/shipped-code.md
           - docs/drivers.md
           - docs/dataset-reference.md
@@ -120,14 +117,10 @@ nav:
           - docs/other-libraries.md
       - State and services:
           - docs/changing-stored-classes.md
-          - docs/state-reference.md
-          - docs/entity-reference.md
-          - docs/state-machine-reference.md
-          - docs/key-value-reference.md
           - docs/commit-log-reference.md
-          - docs/file-store-reference.md
       - Development:
           - CONTRIBUTING.md
+          - docs/internals/README.md
           - docs/internals/architecture.md
           - docs/internals/decisions/README.md
           - docs/internals/decisions/load-bearing.md

@@ -2,7 +2,6 @@
 
 // tag::program
 import io.cusinart.api.*;
-import io.cusinart.api.state.*;
 import io.cusinart.core.Cusinart;
 
 record CountPrimes(long size) implements DistributedComputation<Integer, Long> {

@@ -141,12 +141,13 @@ final class JavadocExamplesTest {
     Cusinart cluster = CLUSTER.nodes().getFirst();
     // tag::actor
     var seen = cluster.engine().spawn(task -> new HashSet<String>());
-    boolean isNew = seen.call(pages -> pages.add("home"));
-    // end::actor
-    boolean isStillNew = seen.call(pages -> pages.add("home"));
+    boolean isNew = seen.call(pages -> pages.add("home")); // true
+    seen.tell(pages -> pages.add("about")); // does not wait
+    int count = seen.call(pages -> pages.size()); // 2, because calls run in order
     seen.close();
+    // end::actor
 
     assertThat(isNew).isTrue();
-    assertThat(isStillNew).isFalse();
+    assertThat(count).isEqualTo(2);
   }
 }
