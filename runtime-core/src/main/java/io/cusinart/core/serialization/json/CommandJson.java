@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** The parameters and replies of the commands for debugging, as JSON. */
+/** The parameters and replies of the commands of a node, as JSON. */
 public final class CommandJson {
 
   /** Created on first use, because a client registers commands but rarely gets one. */
