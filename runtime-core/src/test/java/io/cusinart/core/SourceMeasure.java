@@ -59,7 +59,7 @@ final class SourceMeasure {
   static SourceMeasure of(List<Path> directories) throws IOException {
     var measure = new SourceMeasure();
     for (Path directory : directories) {
-      measure.read(directory);
+      measure.read(directory.toRealPath());
     }
     return measure;
   }
