@@ -75,7 +75,8 @@ final class HotspotsIT {
       }
 
       static File awaitCopy() throws InterruptedException {
-        while (true) {
+        long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+        while (System.nanoTime() - endNanos < 0) {
           for (File folder : new File(System.getProperty("java.io.tmpdir")).listFiles()) {
             var copy = new File(folder, ProcessHandle.current().pid() + ".partial");
             if (copy.exists()) {
@@ -84,6 +85,7 @@ final class HotspotsIT {
           }
           Thread.sleep(100);
         }
+        throw new IllegalStateException("the child has written no copy of its recording");
       }
 
       void main() {
