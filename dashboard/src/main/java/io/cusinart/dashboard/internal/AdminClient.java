@@ -40,7 +40,7 @@ final class AdminClient implements AutoCloseable {
       return nodeReplied;
     }
 
-    /** Tests if the node's service lacks the verb, as that of an earlier release may. */
+    /** Tests if the node's service lacks the verb, as that of the previous release may. */
     boolean isUnknownVerb() {
       return reason().contains("the verb must be");
     }

@@ -85,7 +85,7 @@ final class FailureLog {
     total += fresh.size();
     keep(fresh);
     String gap =
-        "has an earlier release, and lists only its last %s exceptions and timeouts of tasks, without their inputs"
+        "has the previous release, and lists only its last %s exceptions and timeouts of tasks, without their inputs"
             .formatted(ReplayCommands.MAX_LISTED);
     sources.put(worker, new Source(before.next(), latest, gap));
   }

@@ -73,6 +73,6 @@ final class FailureLogTest {
 
     assertThat(view().total()).isOne();
     assertThat(view().rows()).extracting(each -> each.input().job()).containsExactly("");
-    assertThat(view().gaps()).singleElement().asString().contains("earlier release");
+    assertThat(view().gaps()).singleElement().asString().contains("previous release");
   }
 }
