@@ -1,7 +1,8 @@
 package io.cusinart.benchmarks.features;
 
 /**
- * The same work as a feature's, done by the simplest or the fastest other means.
+ * A workload with which a feature is compared. It does the same work in the simplest or the fastest
+ * other way.
  *
  * @param name its text in the report
  * @param workload runs with the size of the feature

@@ -56,7 +56,7 @@ final class HotspotReport {
     nodes.add(node);
   }
 
-  /** Adds the processor time of a stack, which is empty if no sample tells where it was used. */
+  /** Adds the CPU time of a stack, which is empty if no sample tells where it was used. */
   void addSamples(List<StackTraceElement> stack, long nanos) {
     nanosByPlace.merge(HotspotPlaces.of(stack), nanos, Long::sum);
     graph.add(stack, Math.round(nanos / 1e6));
@@ -69,7 +69,7 @@ final class HotspotReport {
     long total = ofJobs.values().stream().mapToLong(each -> each).sum();
     var lines = new ArrayList<String>();
     lines.add(
-        "hottest lines, in %s of processor time of all programs on the workers:"
+        "hottest lines, in %s of CPU time of all programs on the workers:"
             .formatted(seconds(total)));
     ofJobs.entrySet().stream()
         .filter(each -> each.getValue() > 0 && each.getValue() * 100 >= total)

@@ -16,7 +16,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Divides the processor time of a thread among its sampled stacks. Pure; not thread-safe.
+ * Divides the CPU time of a thread among its sampled stacks. Pure; not thread-safe.
  *
  * <p>The numbers of samples cannot be compared. In each period, the recorder samples up to five
  * threads in Java code but only one in native code, and that one may merely wait. So the samples of
@@ -38,9 +38,7 @@ final class ThreadProfile {
     (inNative ? nativeSamples : javaSamples).add(new Sample(millis, stack));
   }
 
-  /**
-   * Adds an interval in which the thread has used this processor time, and its state at the start.
-   */
+  /** Adds an interval in which the thread has used this CPU time, and its state at the start. */
   void addInterval(long startMillis, long endMillis, long nanos, State state) {
     intervals.put(endMillis, startMillis);
     nanosByState.merge(state, nanos, Long::sum);
@@ -89,7 +87,7 @@ final class ThreadProfile {
     return interval != null && interval.getValue() <= sample.millis();
   }
 
-  /** A wait for the network may be too short to leave an interval without processor time. */
+  /** A wait for the network may be too short to leave an interval without CPU time. */
   private static boolean waitsForNetwork(List<StackTraceElement> stack) {
     return !stack.isEmpty() && TaskStatesEvent.isNetworkClass(stack.getFirst().getClassName());
   }

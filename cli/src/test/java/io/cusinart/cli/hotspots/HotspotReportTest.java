@@ -38,7 +38,7 @@ final class HotspotReportTest {
 
     assertThat(report.lines())
         .containsExactly(
-            "hottest lines, in 1.0 s of processor time of all programs on the workers:",
+            "hottest lines, in 1.0 s of CPU time of all programs on the workers:",
             "   60 %  a.b.Rule.run:7",
             "   30 %  (encoding and decoding)",
             "   10 %  (threads that run only the JDK's code)",

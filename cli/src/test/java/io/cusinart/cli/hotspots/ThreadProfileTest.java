@@ -7,7 +7,7 @@ import io.cusinart.core.operator.debug.ThreadTimeEvent.State;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The processor time that the stacks of one thread get. */
+/** The CPU time that the stacks of one thread get. */
 final class ThreadProfileTest {
   private static final List<StackTraceElement> LOOP = stack("App");
   private static final List<StackTraceElement> DEFLATE = stack("java.util.zip.Deflater");

@@ -22,8 +22,8 @@ import jdk.jfr.consumer.RecordingFile;
 /**
  * A recording of this JVM by the JDK's Flight Recorder. Thread-safe.
  *
- * <p>It samples Java and native code with the stable events, and adds the processor time of each
- * thread. The experimental {@code jdk.CPUTimeSample} may crash the JVM (decision 0051).
+ * <p>It samples Java and native code with the stable events, and adds the CPU time of each thread.
+ * The experimental {@code jdk.CPUTimeSample} may crash the JVM (decision 0051).
  */
 public final class FlightRecording implements AutoCloseable {
   /** The event with the stack of a thread in Java code. */

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Reads the processor times of the platform threads of this JVM. Not thread-safe. */
+/** Reads the CPU times of the platform threads of this JVM. Not thread-safe. */
 final class ThreadClocks {
   private record Reading(long totalNanos, State state) {
     static final Reading OF_NEW_THREAD = new Reading(0, State.PARKED);

@@ -6,8 +6,8 @@ import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
 /**
- * A periodic event with the processor time of a thread, by which its samples are weighted. The
- * JDK's own event for that has only percentages, and does not tell Java from native code.
+ * A periodic event with the CPU time of a thread, by which its samples are weighted. The JDK's own
+ * event for that has only percentages, and does not tell Java from native code.
  */
 @Name(ThreadTimeEvent.NAME)
 @StackTrace(false)
