@@ -97,8 +97,12 @@ final class Browser implements AutoCloseable {
 
   /** Returns the body of a route as the open page gets it. */
   String fetch(String path) {
-    return String.valueOf(
-        driver.executeScript("return fetch(arguments[0]).then((reply) => reply.text());", path));
+    return evaluate("return fetch(arguments[0]).then((reply) => reply.text());", path);
+  }
+
+  /** Runs a script in the open page, and returns the text of its result. */
+  String evaluate(String script, Object... arguments) {
+    return String.valueOf(driver.executeScript(script, arguments));
   }
 
   /** Waits until the visible text of an element matches, and returns that text. */

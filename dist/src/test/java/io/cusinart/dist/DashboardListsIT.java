@@ -80,13 +80,15 @@ final class DashboardListsIT {
 
       /** On a busy machine, a timeout may pass before the task has started. */
       static void timeOut(ExecutionEngine engine, Duration timeout) {
+        String started = Path.of("started").toAbsolutePath().toString();
         try {
           engine.mapAll((String _, TaskContext _) -> {
-            Thread.sleep(Duration.ofHours(1));
+            Files.writeString(Path.of(started), "");
+            new CountDownLatch(1).await();
             return 0;
           }, List.of("secret"), JobOptions.named("late").withTasks(Options.DEFAULT.withTimeout(timeout)));
-        } catch (RuntimeException late) {
-          if (!late.getMessage().contains("timeOut")) {
+        } catch (RuntimeFailure _) {
+          if (!Files.exists(Path.of(started))) {
             timeOut(engine, timeout.multipliedBy(2));
           }
         }
@@ -278,6 +280,22 @@ final class DashboardListsIT {
 
   @Test
   @Order(6)
+  void aWorkerIsSlowOnlyIfTheSameCodeTakesLongerOnIt() {
+    String slowWorkers =
+        """
+        const bars = (node, checksum, millis) => Array.from({ length: 5 }, (_, index) => ({
+          node, checksum, millis, task: `t-1-${index}`, computation: "lambda in Two", state: "completed", elements: 1,
+        }));
+        const all = [...bars("node-1", 1, 100), ...bars("node-2", arguments[0], 1000)];
+        return import("./slow.js").then((slow) => JSON.stringify([...slow.findSlowWorkers(all).factors]));
+        """;
+
+    assertThat(browser.evaluate(slowWorkers, 1)).isEqualTo("[[\"node-2\",10]]");
+    assertThat(browser.evaluate(slowWorkers, 2)).isEqualTo("[]");
+  }
+
+  @Test
+  @Order(7)
   void aFailureAndItsJobOutlastTheirWorker() throws IOException {
     Files.createFile(installation.work().resolve("go"));
     program.awaitExit(0);
