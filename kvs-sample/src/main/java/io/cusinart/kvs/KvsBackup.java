@@ -23,9 +23,9 @@ import java.util.regex.Pattern;
  * Copies a store to a file and back, in pieces. The copy of each shard shows one moment.
  * Thread-safe.
  *
- * <p>If the leader of a shard changes, that shard is copied again, up to five times. A backup
- * records every expiry as a time. A restore skips the keys that have expired since, and gives the
- * others new versions.
+ * <p>If the leader of a shard changes, the copy of that shard fails, and {@code cusinart kvs
+ * backup} repeats it up to five times. A backup records every expiry as a time. A restore skips the
+ * keys that have expired since, and gives the others new versions.
  */
 final class KvsBackup {
 

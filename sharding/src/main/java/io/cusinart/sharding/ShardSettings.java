@@ -9,8 +9,9 @@ import java.time.Duration;
  *
  * <p>The defaults are 12 shards with 3 replicas, a timeout of 10 s, 16 MiB between snapshots, 10
  * minutes before a dead node is replaced, and batching. A log grows at least by the size of its
- * previous snapshot. Up to {@code snapshotBytes} of it are cached, or less if all caches would take
- * over an eighth of the heap.
+ * previous snapshot, or by a quarter of that without a data directory. Up to {@code snapshotBytes}
+ * of it are cached. If all caches would take over an eighth of the heap, a lower value applies to
+ * both the caches and the snapshots.
  *
  * @param space number of shards and replicas, fixed when the shards are first used
  * @param timeout time within which a command or query is carried out or fails

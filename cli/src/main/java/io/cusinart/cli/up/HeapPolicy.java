@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * data depend on the heap. Nodes that are added later divide the rest, and leave one share for
  * further growth. A node keeps its heap when it is restarted. Used on the supervisor's loop only.
  *
- * <p>If the reconciler may act, the planned nodes are {@code scaling.max}.
+ * <p>If the reconciler may act, the planned nodes are at least {@code scaling.max}.
  */
 final class HeapPolicy {
   /** The memory of a node outside its heap, and also that of {@code up} itself. */

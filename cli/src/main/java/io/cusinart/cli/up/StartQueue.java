@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * Limits how many nodes start at once. JVMs that start together compete for the processors, so all
  * of them would be slow, and could miss their deadlines. Not thread-safe.
  *
- * <p>Three nodes start at a time, or as many as there are processors.
+ * <p>Three nodes start at a time, or as many as there are processors if that is more.
  */
 final class StartQueue<N> {
   /** The time after which a node that is still starting no longer holds up the next one. */

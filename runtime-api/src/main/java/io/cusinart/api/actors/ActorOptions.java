@@ -47,8 +47,8 @@ public final class ActorOptions {
   /**
    * Returns a copy with the heap that the object needs, which no other actor may declare.
    *
-   * <p>The actors of a worker may declare three quarters of its heap. Tasks see only the heap that
-   * the object really uses.
+   * <p>The actors of a worker may declare three quarters of its heap together, or more if only one
+   * of them declares any. Tasks see only the heap that the object really uses.
    */
   public ActorOptions withMemoryBytes(long bytes) {
     return new ActorOptions(tasks, bytes, restarts);

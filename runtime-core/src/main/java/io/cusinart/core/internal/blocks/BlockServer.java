@@ -37,8 +37,8 @@ import java.util.stream.Gatherers;
  * Answers the calls of other nodes, and deletes the results whose owners have left or no longer
  * need them. Thread-safe.
  *
- * <p>A node records at most ten {@code recompute} events in 10 s. Those of a client are also
- * recorded by the workers.
+ * <p>A node records at most ten {@code recompute} events in 10 s for its own results. Those of a
+ * client are also recorded by the workers.
  */
 final class BlockServer {
 

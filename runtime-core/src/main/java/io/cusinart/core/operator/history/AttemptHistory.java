@@ -27,7 +27,10 @@ public final class AttemptHistory {
   /** The number of latest attempts that are kept, in memory. */
   static final int CAPACITY = 4_096;
 
-  /** The attempts of each kind that are recorded at once, before the steady rate applies. */
+  /**
+   * The attempts that are recorded at once, before the steady rate applies. Each range of run times
+   * has this allowance, and so do the exceptional attempts.
+   */
   static final int BURST = 200;
 
   static final int PER_SECOND = 50;

@@ -17,7 +17,7 @@ final class TimedRuns {
   /** The number of latest runs whose slowest inputs a worker keeps. */
   static final int MAX_RUNS = 16;
 
-  /** The number of job names whose mean times are kept. */
+  /** The number of job names whose mean times are kept for each run. */
   static final int MAX_JOBS = 256;
 
   private record Kept(NotableInput input, String computation) {}
