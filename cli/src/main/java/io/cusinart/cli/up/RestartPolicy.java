@@ -11,8 +11,7 @@ import java.time.Duration;
  * after such a time starts a new series. The first failure of a series leads to a delay of {@code
  * firstDelay}, the k-th to {@code step} times 2 to the power of k - 1, limited to {@code maxDelay}.
  *
- * <p>By default, the delay doubles from 1 s to 60 s, and a series ends after 60 s without a
- * failure. A restart by the reconciler counts as a failure, but a planned one does not.
+ * <p>A restart by the reconciler counts as a failure, but a planned one does not.
  *
  * @param firstDelay zero or more, and at most {@code step}, so that delays never decrease within a
  *     series

@@ -6,10 +6,7 @@ package io.cusinart.core.engine;
  */
 final class CallBudget {
 
-  /**
-   * The size of a node's unanswered calls, unless a sixteenth of the heap is less. Beyond it, the
-   * callers of the actors with the longest queues wait.
-   */
+  /** The size of a node's unanswered calls, unless a sixteenth of the heap is less. */
   private static final long MAX_BYTES = 16 << 20;
 
   private final long maxBytes;

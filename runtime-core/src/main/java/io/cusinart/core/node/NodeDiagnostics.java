@@ -48,8 +48,6 @@ import org.slf4j.LoggerFactory;
 /**
  * A node's diagnostics: health checks, events and the pages for probes. One instance serves all
  * incarnations of a node, and also the time without an actor system. Thread-safe.
- *
- * <p>A client does not report the garbage collection pauses of its first five seconds.
  */
 final class NodeDiagnostics implements AutoCloseable {
 

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * The commands by which {@code cusinart hotspots} records a worker. Thread-safe. This class must
  * not refer to {@code jdk.jfr}, which a runtime may lack.
  *
- * <p>A recording without a command is deleted, but a worker that is killed leaves its files.
+ * <p>A worker that is killed leaves the files of its recordings.
  */
 public final class HotspotCommands implements AutoCloseable {
   /** The name of the service, whose commands take the role {@code debug}. */
