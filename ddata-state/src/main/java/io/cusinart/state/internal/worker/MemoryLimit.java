@@ -114,7 +114,7 @@ final class MemoryLimit {
             ? "writes that need more are refused"
             : String.format(
                 Locale.ROOT,
-                "%,d MiB of the state are the ids of past workers, so give workers data directories; writes that need more are refused when the rest reaches the limit",
+                "%,d MiB of the state are the ids of past workers, so use data directories; writes fail when the rest reaches the limit",
                 contextBytes >> 20);
     return Optional.of(HealthIssue.warns("state", described(now) + "; " + effect));
   }

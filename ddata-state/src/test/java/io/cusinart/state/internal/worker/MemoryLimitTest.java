@@ -55,7 +55,7 @@ final class MemoryLimitTest {
     assertThat(limit.issue(30 * MIB))
         .get()
         .asString()
-        .contains("takes 40 MiB", "30 MiB of the state are the ids");
+        .contains("takes 40 MiB", "30 MiB of the state are the ids", "reaches the limit");
     assertThat(limit.refusal("photo", 22 * MIB)).isEmpty();
   }
 }
