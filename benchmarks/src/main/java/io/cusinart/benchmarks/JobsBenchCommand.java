@@ -41,9 +41,8 @@ final class JobsBenchCommand implements Callable<Integer> {
       paramLabel = "A,B",
       description =
           "Any of equal, slow, slowdown, undeclared, declared, submitters, noop, long, fail,"
-              + " fail_retry, hang, hang_retry, far, join, restart, gone, kill. Default: all except long, which"
-              + " takes six minutes per system, far, which needs a network namespace, and gone, which"
-              + " excludes restart and kill.")
+              + " fail_retry, hang, hang_retry, far, join, restart, kill. Default: all except long, which"
+              + " takes six minutes per system, and far, which needs a network namespace.")
   private @Nullable String scenarios;
 
   @Option(

@@ -58,12 +58,6 @@ final class BenchCommandLineTest {
   }
 
   @Test
-  void scenariosThatEndTheSameWorkerAreRefused() {
-    assertThat(run("jobs", "--scenarios", "gone,kill")).isEqualTo(2);
-    assertThat(err.toString()).hasLineCount(1).contains("cannot have gone with restart or kill");
-  }
-
-  @Test
   void selectionOfFeaturesThatIsEmptyOrMalformedIsRefused() {
     assertThat(run("features", "--only", "kvz")).isEqualTo(2);
     assertThat(run("features", "--only", "job (")).isEqualTo(2);

@@ -78,7 +78,7 @@ final class JobMeasurement {
     switch (scenario) {
       case JOIN -> addWorkers(jobs.getFirst());
       case RESTART -> killAndAwaitRestart();
-      case GONE, KILL -> killWorker();
+      case KILL -> killWorker();
       case NOOP -> submitNoOps();
       default -> {}
     }

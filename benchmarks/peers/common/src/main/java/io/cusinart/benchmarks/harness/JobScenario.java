@@ -30,7 +30,6 @@ public enum JobScenario {
   FAR(Metric.JOB_FAR),
   JOIN(Metric.JOB_JOIN),
   RESTART(Metric.JOB_RESTART),
-  GONE(Metric.JOB_GONE),
   KILL(Metric.JOB_KILL);
 
   /** The number of workers. */
@@ -83,24 +82,18 @@ public enum JobScenario {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns all scenarios except those that run only on request. */
+  /** Returns all scenarios except the long one, and the one that needs a network namespace. */
   public static List<JobScenario> defaults() {
-    return Stream.of(values()).filter(each -> each != LONG && each != FAR && each != GONE).toList();
+    return Stream.of(values()).filter(each -> each != LONG && each != FAR).toList();
   }
 
   /**
    * Parses a comma-separated list, and returns the scenarios in the order in which they run.
    *
-   * @throws IllegalArgumentException if a name is unknown, or the scenarios cannot share a cluster
+   * @throws IllegalArgumentException if a name is unknown
    */
   public static List<JobScenario> parse(String list) {
-    List<JobScenario> all =
-        Stream.of(list.split(",", -1)).map(JobScenario::named).distinct().sorted().toList();
-    if (all.contains(GONE) && (all.contains(RESTART) || all.contains(KILL))) {
-      throw new IllegalArgumentException(
-          "--scenarios cannot have gone with restart or kill, which end the same worker; run them separately");
-    }
-    return all;
+    return Stream.of(list.split(",", -1)).map(JobScenario::named).distinct().sorted().toList();
   }
 
   private static JobScenario named(String word) {

@@ -208,10 +208,6 @@ public enum Metric {
       "killed and restarted: longest pause",
       "ms",
       "the longest time between the ends of two tasks of that job, on any worker"),
-  JOB_GONE(
-      "one supervised worker is killed and stays away",
-      Metric.RATIO,
-      "the last worker gets SIGKILL at the event time, and its supervisor does not restart it; the ideal queue requeues its running tasks immediately"),
   JOB_KILL(
       "one worker is killed",
       Metric.RATIO,
