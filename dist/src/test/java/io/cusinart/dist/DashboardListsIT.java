@@ -87,7 +87,7 @@ final class DashboardListsIT {
             new CountDownLatch(1).await();
             return 0;
           }, List.of("secret"), JobOptions.named("late").withTasks(Options.DEFAULT.withTimeout(timeout)));
-        } catch (RuntimeFailure _) {
+        } catch (CancellationException | RuntimeFailure _) {
           if (!Files.exists(Path.of(started))) {
             timeOut(engine, timeout.multipliedBy(2));
           }
