@@ -139,7 +139,7 @@ final class AttemptPlacer {
   @Nullable Origin originFor(PendingTask entry, int attempt, Decision.Chosen chosen) {
     Origin origin =
         Origin.withWrites(entry.originFor(chosen.node()), session.tokenFor(entry.group));
-    return crashes.mark(entry, attempt, origin, chosen.node().incarnation());
+    return crashes.mark(entry, attempt, origin);
   }
 
   Routes routes() {

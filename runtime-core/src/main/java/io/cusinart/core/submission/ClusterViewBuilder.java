@@ -62,7 +62,6 @@ public final class ClusterViewBuilder {
   private final Set<Long> retiring = ConcurrentHashMap.newKeySet();
   private volatile Snapshot snapshot = new Snapshot(ClusterView.EMPTY, Map.of());
   private volatile Set<Long> interrupted = Set.of();
-  private volatile Set<Long> ofRelease14 = Set.of();
   private Optional<NodeId> selfAsWorker = Optional.empty();
   private int unpublishedReports;
 
@@ -133,15 +132,6 @@ public final class ClusterViewBuilder {
   /** Returns the workers whose tasks wait for a new connection. Thread-safe. */
   Set<Long> interrupted() {
     return interrupted;
-  }
-
-  /** Sets the incarnations that run release 14. */
-  public void setOfRelease14(Set<Long> members) {
-    ofRelease14 = members;
-  }
-
-  boolean isOfRelease14(long incarnation) {
-    return ofRelease14.contains(incarnation);
   }
 
   /** Records a load report, unless its node is no member. */

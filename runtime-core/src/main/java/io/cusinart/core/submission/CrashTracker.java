@@ -38,12 +38,10 @@ final class CrashTracker {
 
   private final Map<String, Remembered> computations = new ConcurrentHashMap<>();
   private final Map<NodeId, Long> deathNanos = new ConcurrentHashMap<>();
-  private final ClusterViewBuilder views;
   private final FailureStreaks streaks;
   private final TaskWarnings warnings;
 
   CrashTracker(ClusterViewBuilder views, FailureStreaks streaks, SubmitterEnvironment environment) {
-    this.views = views;
     this.streaks = streaks;
     this.warnings = new TaskWarnings(views, environment);
   }
@@ -54,14 +52,13 @@ final class CrashTracker {
   }
 
   /** Returns the origin of the task's next attempt, with a mark if that belongs in a child JVM. */
-  @Nullable Origin mark(PendingTask entry, int attempt, @Nullable Origin origin, long incarnation) {
+  @Nullable Origin mark(PendingTask entry, int attempt, @Nullable Origin origin) {
     boolean repeatable = entry.machine.isRepeatable();
     boolean crashing = isCrashing(entry);
     entry.machine.blame().recordLossIf(attempt > 1 && entry.machine.mayHaveKilledNode());
     boolean suspected = crashing || (repeatable && entry.machine.blame().wasLost());
-    // A broadcast is meant for the workers themselves. Release 14 would pass the mark on to nested
-    // tasks.
-    if (!suspected || entry.immediate || views.isOfRelease14(incarnation)) {
+    // A broadcast is meant for the workers themselves.
+    if (!suspected || entry.immediate) {
       return origin;
     }
     if (crashing) {

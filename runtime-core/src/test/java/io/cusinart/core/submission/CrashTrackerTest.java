@@ -20,7 +20,6 @@ import io.cusinart.core.submission.task.TaskOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,16 +111,6 @@ final class CrashTrackerTest extends SubmitterFixture {
     killWorkerOfLast();
 
     assertThat(markOfNew(ONCE)).isEqualTo(Suspected.ONCE);
-  }
-
-  @Test
-  void workerOfRelease14GetsNoMark() {
-    views.setOfRelease14(Set.of(1L, 2L, 3L, 4L, 5L));
-    submit(1, Options.DEFAULT);
-    killWorkerOfLast();
-
-    assertThat(sent()).hasSize(2);
-    assertThat(lastMark()).isNull();
   }
 
   @Test

@@ -7,7 +7,6 @@ import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
-import io.cusinart.core.membership.Release14;
 import io.cusinart.core.membership.Suspicion;
 import io.cusinart.core.membership.monitoring.MemberProfile;
 import io.cusinart.core.protocol.Reply;
@@ -315,7 +314,6 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
 
   private void onNodesChanged(List<NodeInfo> list) {
     views.setInterrupted(nodes.interrupted());
-    views.setOfRelease14(Release14.incarnationsIn(nodes));
     ClusterViewBuilder.Changes changes = views.updateNodes(list);
     // A silent worker may be alive, and a submitter that was removed sees all workers disappear.
     changes.suspected().stream()
