@@ -10,7 +10,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BinaryOperator;
 
 /**
@@ -24,7 +23,7 @@ record HotspotDownload(BinaryOperator<String> query, String id, Path folder, Str
 
   /** Returns the files. After a failure, none is left. */
   HotspotReader.NodeFiles run() throws IOException {
-    Children children = stop();
+    Children children = ask(HotspotCommands.STOP, HotspotCommands.WORKER, Children.class);
     PrivateFiles.createDirectories(folder);
     var files = new ArrayList<Path>();
     Path own = folder.resolve(node + ".jfr");
@@ -40,15 +39,6 @@ record HotspotDownload(BinaryOperator<String> query, String id, Path folder, Str
       throw failed;
     }
     return new HotspotReader.NodeFiles(node, own, files, children.incomplete());
-  }
-
-  private Children stop() {
-    try {
-      return ask(HotspotCommands.STOP, HotspotCommands.WORKER, Children.class);
-    } catch (RuntimeFailure.Invalid _) {
-      // The previous release lacks the verb, and stops at the first fetch.
-      return new Children(List.of(), 0);
-    }
   }
 
   private void download(long jvm, Path file) throws IOException {

@@ -38,7 +38,6 @@ final class HotspotReader {
   private long running;
   private long waiting;
   private long isolated;
-  private boolean older;
 
   private HotspotReader() {}
 
@@ -51,8 +50,7 @@ final class HotspotReader {
       }
       HotspotReader own = read(files.own(), report);
       report.addNode(
-          new HotspotReport.Node(
-              files.node(), own.figures(), children, files.incomplete(), own.older));
+          new HotspotReport.Node(files.node(), own.figures(), children, files.incomplete()));
     }
     return report;
   }
@@ -60,9 +58,6 @@ final class HotspotReader {
   private static HotspotReader read(Path file, HotspotReport report) throws IOException {
     var reader = new HotspotReader();
     try (var events = new RecordingFile(file)) {
-      reader.older =
-          events.readEventTypes().stream()
-              .noneMatch(type -> type.getName().equals(ThreadTimeEvent.NAME));
       while (events.hasMoreEvents()) {
         reader.add(events.readEvent());
       }

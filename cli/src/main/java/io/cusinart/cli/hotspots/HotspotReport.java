@@ -36,9 +36,8 @@ final class HotspotReport {
    * A worker with its child JVMs.
    *
    * @param incomplete the number of children whose last samples, or all, are missing
-   * @param older whether the worker runs a release that records only its own Java code
    */
-  record Node(String name, Figures own, List<Figures> children, int incomplete, boolean older) {
+  record Node(String name, Figures own, List<Figures> children, int incomplete) {
     Figures ofChildren() {
       return children.stream().reduce(Figures.NONE, Figures::plus);
     }
@@ -101,9 +100,6 @@ final class HotspotReport {
     }
     if (node.incomplete() > 0) {
       text.add("some samples of %s are missing".formatted(countChildren(node.incomplete())));
-    }
-    if (node.older()) {
-      text.add("its older release records neither native code nor child JVMs");
     }
     return text.toString();
   }

@@ -47,7 +47,7 @@ final class ThreadProfile {
   /** Returns the nanoseconds of each stack. The empty one has those that no sample explains. */
   Map<List<StackTraceElement>, Long> weigh() {
     if (intervals.isEmpty()) {
-      // The thread has ended before it was timed, or its worker runs the previous release.
+      // The thread has ended before it was timed.
       return javaSamples.stream()
           .collect(
               groupingBy(Sample::stack, summingLong(_ -> FlightRecording.SAMPLE_PERIOD_NANOS)));

@@ -18,7 +18,7 @@ import java.util.Queue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Downloads from a worker of the previous release, and from one that dies. */
+/** Downloads from a worker without children, and from one that dies. */
 final class HotspotDownloadTest {
   private final Queue<byte[]> chunks = new ArrayDeque<>(List.of(new byte[] {7}, new byte[0]));
   private final VerbTable fetchOnly = VerbTable.EMPTY.withQuery("fetch", _ -> fetch());
@@ -41,8 +41,9 @@ final class HotspotDownloadTest {
   }
 
   @Test
-  void aWorkerThatCannotListChildrenStillDeliversItsOwnFile() throws IOException {
-    HotspotReader.NodeFiles files = downloadFrom(fetchOnly);
+  void aWorkerWithoutChildrenDeliversItsOwnFile() throws IOException {
+    String none = CommandJson.write(new HotspotCommands.Children(List.of(), 0));
+    HotspotReader.NodeFiles files = downloadFrom(fetchOnly.withQuery("stop", _ -> none));
 
     assertThat(files.own()).hasFileName("a.jfr").hasBinaryContent(new byte[] {7});
     assertThat(files.children()).isEmpty();

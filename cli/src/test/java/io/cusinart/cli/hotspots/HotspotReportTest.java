@@ -50,17 +50,17 @@ final class HotspotReportTest {
   void eachNodeHasItsSharesOfCollectionsAndWaiting() {
     var isolating = new Figures(4_000, 0, 0, 0, 5);
     var children = List.of(new Figures(3_000, 400, 9, 0, 0), new Figures(1_000, 0, 0, 1, 0));
-    report.addNode(new Node("a", new Figures(10_000, 8_100, 1, 3, 0), List.of(), 0, false));
-    report.addNode(new Node("b", Figures.NONE, List.of(), 0, false));
-    report.addNode(new Node("c", isolating, children, 1, false));
-    report.addNode(new Node("d", isolating, List.of(), 0, true));
+    report.addNode(new Node("a", new Figures(10_000, 8_100, 1, 3, 0), List.of(), 0));
+    report.addNode(new Node("b", Figures.NONE, List.of(), 0));
+    report.addNode(new Node("c", isolating, children, 1));
+    report.addNode(new Node("d", isolating, List.of(), 0));
 
     assertThat(report.lines())
         .endsWith(
             "a: garbage collection 81 % of 10 s; waiting 75 % of the tasks' time",
             "b: garbage collection 0 % of 0 s; no task was seen",
             "c: garbage collection 0 % of 4 s, and 10 % in 2 child JVMs; waiting 10 % of the tasks' time; some samples of 1 child JVM are missing",
-            "d: garbage collection 0 % of 4 s; its older release records neither native code nor child JVMs",
+            "d: garbage collection 0 % of 4 s",
             "tasks mostly wait; while they do, `cusinart stack` shows where");
   }
 

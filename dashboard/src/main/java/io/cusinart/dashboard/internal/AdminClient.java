@@ -40,11 +40,6 @@ final class AdminClient implements AutoCloseable {
       return nodeReplied;
     }
 
-    /** Tests if the node's service lacks the verb, as that of the previous release may. */
-    boolean isUnknownVerb() {
-      return reason().contains("the verb must be");
-    }
-
     String reason() {
       return String.valueOf(getMessage());
     }

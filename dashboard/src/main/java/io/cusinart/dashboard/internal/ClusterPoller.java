@@ -4,7 +4,6 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.Stages;
 import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.operator.OperatorRequest;
-import io.cusinart.core.operator.debug.FailedTask;
 import io.cusinart.core.operator.debug.FailurePage;
 import io.cusinart.core.operator.debug.ReplayCommands;
 import io.cusinart.core.operator.history.TimelineCommand;
@@ -226,28 +225,19 @@ final class ClusterPoller implements AutoCloseable {
   }
 
   private void pollFailures(NodeRow worker) {
+    FailureLog log = state.failures();
     try {
-      readFailures(worker.name(), worker.address(), state.failures());
+      FailurePage.Query query = log.nextQuery(worker.name());
+      FailurePage page =
+          admin.query(
+              worker.address(),
+              ReplayCommands.SERVICE,
+              ReplayCommands.PAGE,
+              query,
+              FailurePage.class);
+      log.pageReceived(worker.name(), page);
     } catch (QueryException failed) {
-      state.failures().queryFailed(worker.name(), failed);
-    }
-  }
-
-  private void readFailures(String worker, String address, FailureLog log) throws QueryException {
-    try {
-      FailurePage.Query query = log.nextQuery(worker);
-      log.pageReceived(
-          worker,
-          admin.query(
-              address, ReplayCommands.SERVICE, ReplayCommands.PAGE, query, FailurePage.class));
-    } catch (QueryException refused) {
-      if (!refused.isUnknownVerb()) {
-        throw refused;
-      }
-      FailedTask[] latest =
-          admin.query(
-              address, ReplayCommands.SERVICE, ReplayCommands.LIST, Map.of(), FailedTask[].class);
-      log.listReceived(worker, List.of(latest));
+      log.queryFailed(worker.name(), failed);
     }
   }
 

@@ -2,7 +2,6 @@ package io.cusinart.dashboard.internal;
 
 import io.cusinart.core.operator.debug.FailedTask;
 import io.cusinart.core.operator.debug.FailurePage;
-import io.cusinart.core.operator.debug.ReplayCommands;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -44,12 +43,11 @@ final class FailureLog {
   /**
    * The position in the failures of one worker.
    *
-   * @param listed the last reply of a worker of the previous release, which numbers no failures
    * @param gap the reason why the list may lack failures of this worker, or empty
    */
-  private record Source(FailurePage.Query next, List<FailedTask> listed, String gap) {
+  private record Source(FailurePage.Query next, String gap) {
     static final Source NEW =
-        new Source(new FailurePage.Query(null, 0, null), List.of(), "has not replied yet");
+        new Source(new FailurePage.Query(null, 0, null), "has not replied yet");
   }
 
   private final long started;
@@ -75,28 +73,15 @@ final class FailureLog {
     total += page.last() - (page.history().equals(asked.history()) ? asked.after() : 0);
     keep(page.failures());
     var next = new FailurePage.Query(page.history(), page.last(), null);
-    sources.put(worker, new Source(next, List.of(), ""));
-  }
-
-  /** Adds the reply of a worker of the previous release. */
-  synchronized void listReceived(String worker, List<FailedTask> latest) {
-    Source before = sourceOf(worker);
-    List<FailedTask> fresh = latest.stream().filter(it -> !before.listed().contains(it)).toList();
-    total += fresh.size();
-    keep(fresh);
-    String gap =
-        "has the previous release, and lists only its last %s exceptions and timeouts of tasks, without their inputs"
-            .formatted(ReplayCommands.MAX_LISTED);
-    sources.put(worker, new Source(before.next(), latest, gap));
+    sources.put(worker, new Source(next, ""));
   }
 
   synchronized void queryFailed(String worker, AdminClient.QueryException failure) {
-    Source before = sourceOf(worker);
     String gap =
         failure.nodeReplied()
             ? "refuses to list its failures: " + failure.reason()
             : "does not reply, so its latest failures may be missing";
-    sources.put(worker, new Source(before.next(), before.listed(), gap));
+    sources.put(worker, new Source(nextQuery(worker), gap));
   }
 
   /** Forgets the positions of all other workers, but not their failures. */

@@ -13,7 +13,7 @@ function unlisted({ job, failures }) {
   }
   return missing <= 0 ? null : warning(`The list is incomplete: it lacks ${count(missing)} of the failed inputs. ` +
     "Such an input was cancelled, rejected or lost, or has timed out before it started; or its worker has restarted, " +
-    "or has dropped it for later failures; or its program or worker has the previous release.");
+    "or has dropped it for later failures.");
 }
 
 function progress({ state, name, inputs, submitter }) {
@@ -28,7 +28,7 @@ export function describeJob(details) {
   const { job, failures, slowest, silent, mayDebug } = details;
   return [
     ...(job ? progress(job) : [note("No worker that replies lists this job.")]),
-    silent.length > 0 ? warning(`The lists may lack inputs of workers that do not reply or have the previous release: ${silent.join(", ")}.`) : null,
+    silent.length > 0 ? warning(`The lists may lack inputs of workers that do not reply: ${silent.join(", ")}.`) : null,
     heading("Failures"),
     element("div", { id: "job-failures", class: "scroll" },
       unlisted(details),

@@ -14,7 +14,6 @@ import io.cusinart.core.operator.history.TimelinePage;
 import io.cusinart.core.operator.history.TimelinePage.Span;
 import io.cusinart.core.operator.history.TimelinePage.State;
 import io.cusinart.core.operator.history.TraceReport;
-import io.cusinart.core.serialization.json.CommandJson;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -73,22 +72,6 @@ final class ClusterStateTest {
         new TimelinePage("first", 3, 9, false, List.of(), List.of(), Map.of(), 60_000_000);
     state.timelineReceived("a", sampled, clock.get(), Map.of());
     assertThat(lane().incompleteUntil()).isEqualTo(clock.get() - 60_000);
-  }
-
-  @Test
-  void theTimelineOfAWorkerOfThePreviousReleaseIsShownAsPossiblyIncomplete() {
-    String json =
-        """
-        {"history": "h", "last": 1, "completed": 1, "sampled": false, "running": [],
-         "ended": [{"task": "t-1-1", "attempt": 1, "elements": 1, "computation": "Work",
-                    "ageMicros": 9, "ranMicros": 3, "state": "COMPLETED", "failure": null}],
-         "inputs": {"t-1-1/1": {"task": "t-1-1", "job": "j", "input": "input 0", "micros": 3}}}
-        """;
-    state.timelineReceived("a", CommandJson.read(json, TimelinePage.class), clock.get(), Map.of());
-
-    assertThat(CommandJson.write(state.timeline()))
-        .contains("\"computation\":\"Work\"", "\"checksum\":0", "\"jobId\":\"\"");
-    assertThat(state.incompleteWorkers()).containsExactly("a");
   }
 
   @Test

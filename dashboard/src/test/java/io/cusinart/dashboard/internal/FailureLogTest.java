@@ -64,15 +64,4 @@ final class FailureLogTest {
         .contains("Boom", "prices", "input 1")
         .doesNotContain("secret");
   }
-
-  @Test
-  void theRepeatedListOfAWorkerOfThePreviousReleaseCountsOnce() {
-    String json = CommandJson.write(List.of(new TaskSummary("t-1-1", "a", 1, 5, "W", "Boom", "")));
-    log.listReceived("a", List.of(CommandJson.read(json, FailedTask[].class)));
-    log.listReceived("a", List.of(CommandJson.read(json, FailedTask[].class)));
-
-    assertThat(view().total()).isOne();
-    assertThat(view().rows()).extracting(each -> each.input().job()).containsExactly("");
-    assertThat(view().gaps()).singleElement().asString().contains("previous release");
-  }
 }

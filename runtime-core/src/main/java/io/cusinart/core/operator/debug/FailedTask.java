@@ -1,7 +1,5 @@
 package io.cusinart.core.operator.debug;
 
-import static java.util.Objects.requireNonNullElse;
-
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /**
@@ -18,11 +16,6 @@ public record FailedTask(@JsonUnwrapped TaskSummary summary, Input input, boolea
    * @param text the beginning of the value's text, which is users' data
    */
   public record Input(String jobId, String job, String name, String text) {}
-
-  /** Accepts the reply of a worker of the previous release, which has no input. */
-  public FailedTask {
-    input = requireNonNullElse(input, new Input("", "", "", ""));
-  }
 
   /** Returns this failure with at most these characters of its message and of its stack trace. */
   public FailedTask shorten(int failureChars, int stackChars) {

@@ -1,7 +1,5 @@
 package io.cusinart.core.operator.history;
 
-import java.util.Objects;
-
 /**
  * One input of an attempt, and how long it has run. Immutable.
  *
@@ -12,11 +10,6 @@ import java.util.Objects;
  * @param jobId the id of its job; empty if that is unknown, or there is none
  */
 public record InputTime(String task, String job, String input, long micros, String jobId) {
-
-  /** Accepts the reply of a worker of the previous release, which names no id. */
-  public InputTime {
-    jobId = Objects.requireNonNullElse(jobId, "");
-  }
 
   /** Creates an input without the id of a job. */
   public InputTime(String task, String job, String input, long micros) {

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param running attempts that have started and not ended
  * @param inputs by {@link Span#key}, the input that runs now or has taken longest, for the attempts
  *     of batches and of jobs
- * @param completeMicros the time since an attempt was last left out; 0 from a worker of the
- *     previous release
+ * @param completeMicros the time since an attempt was last left out
  */
 public record TimelinePage(
     String history,
@@ -69,7 +68,7 @@ public record TimelinePage(
   }
 
   /**
-   * The computation of an attempt. A worker of the previous release sends only its name.
+   * The computation of an attempt.
    *
    * @param computation its name, which all lambdas of a class share
    * @param checksum that of the encoded computation with its captured values; 0 for a large one

@@ -70,7 +70,7 @@ final class HotspotCommandsTest {
   }
 
   @Test
-  void theCommandOfThePreviousReleaseNeitherStopsNorNamesAChild() {
+  void aFetchStopsARecordingThatStillRuns() {
     try (var worker = new HotspotCommands(List::of, Optional::empty, HotspotCommands.LEASE)) {
       Function<String, String> send =
           verb -> Stages.join(worker.verbs().handle(new Admin.Command(verb, "{\"id\":\"a\"}")));
