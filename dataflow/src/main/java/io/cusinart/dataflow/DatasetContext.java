@@ -73,10 +73,10 @@ record DatasetContext(
 
   /**
    * Tests whether one task may compute several partitions. Options and isolation apply to a task,
-   * and the program has chosen them for one partition. Blocks.
+   * and the program has chosen them for one partition.
    */
   boolean mayPack() {
-    return !isolated && jobOptions().tasks().equals(Options.DEFAULT) && probe.knowPackReader();
+    return !isolated && jobOptions().tasks().equals(Options.DEFAULT);
   }
 
   /** Returns the capacity of the workers that may run the tasks. Blocks. */

@@ -61,14 +61,6 @@ final class Steps {
     }
   }
 
-  /** Only programs of release 14 send this, if no worker has answered their probe. */
-  record KeyOf<K>() implements Mapper<Map.Entry<K, ?>, K> {
-    @Override
-    public K apply(Map.Entry<K, ?> entry) {
-      return entry.getKey();
-    }
-  }
-
   record Mapping<T, R>(Mapper<? super T, ? extends R> f)
       implements PartitionFunction<T, Stream<R>> {
     @Override

@@ -13,9 +13,4 @@ interface WorkerProbe {
   default boolean zoneRulesDiffer() {
     return false;
   }
-
-  /** Tests if all workers have {@link PackReader} and {@link PackedStage}. Blocks. */
-  default boolean knowPackReader() {
-    return true;
-  }
 }

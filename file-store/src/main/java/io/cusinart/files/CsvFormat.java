@@ -26,7 +26,7 @@ public final class CsvFormat {
     return dialect;
   }
 
-  CsvFormat with(CsvOptions options) {
+  private CsvFormat with(CsvOptions options) {
     return new CsvFormat(dialect.withOptions(options));
   }
 

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.names.CheckpointStore;
-import io.cusinart.core.membership.Release14;
 import io.cusinart.core.node.memory.NodeMemory;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
@@ -76,8 +75,7 @@ final class FileServer implements AutoCloseable {
                 lease,
                 state.isLeaving(),
                 state.findings().withDiskFault(chunks.findFault().orElse(null)),
-                files.measureSpace().describeShortage(),
-                Release14.READS_PACKS);
+                files.measureSpace().describeShortage());
     FileStore store = FileStore.serve(node, settings.timing(), chunks, report);
     parts.push(store::close);
     var keys = new AccessKeys(store.directory(), settings, data.map(FileServer::credentialsFileOf));

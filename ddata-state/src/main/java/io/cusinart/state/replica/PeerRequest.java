@@ -3,10 +3,7 @@ package io.cusinart.state.replica;
 import io.cusinart.state.crdt.CausalContext;
 import java.util.List;
 
-/**
- * A request from one replica to another. Some name the incarnation of their sender, which the
- * greeting of a stream from release 14 lacks. Immutable.
- */
+/** A request from one replica to another. Some name the incarnation of their sender. Immutable. */
 sealed interface PeerRequest
     permits ReplicaRequest,
         PeerRequest.Changes,

@@ -124,7 +124,7 @@ final class EntityStoreTest {
   }
 
   @Test
-  void refusedSaveIsAnsweredWithTheCurrentState() {
+  void saveBeyondTheMemoryLimitIsRefused() {
     var cluster = new SimulatedCluster(1, 1);
     var full = storeOf(cluster.node(1).services(), EntitySettings.DEFAULT.withMaxMemoryBytes(1));
     full.apply(new Save("t/a", 0, STATE).encode(), 0);
@@ -136,6 +136,6 @@ final class EntityStoreTest {
           return reply;
         });
 
-    assertThat(cluster.await(reply)).isEqualTo(new StoreReply.State(1, STATE).encode());
+    assertThat(StoreReply.decode(cluster.await(reply))).isInstanceOf(StoreReply.Refused.class);
   }
 }

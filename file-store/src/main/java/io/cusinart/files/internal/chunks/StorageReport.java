@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param leaving whether the node hands over its chunks before it is removed
  * @param findings the result of its latest check of its copies
  * @param shortage the reason why no space is left for chunks; empty if there is space
- * @param readsPacks always true, because a node of release 14 would otherwise stop packing the
- *     inputs of datasets
  */
 public record StorageReport(
     long freeBytes,
@@ -23,8 +21,7 @@ public record StorageReport(
     long leaseMillis,
     boolean leaving,
     Findings findings,
-    String shortage,
-    boolean readsPacks) {
+    String shortage) {
 
   /** Creates a report without a reason for a lack of space. */
   public StorageReport(
@@ -34,7 +31,7 @@ public record StorageReport(
       long leaseMillis,
       boolean leaving,
       Findings findings) {
-    this(freeBytes, directoryBytes, directoryLimit, leaseMillis, leaving, findings, "", true);
+    this(freeBytes, directoryBytes, directoryLimit, leaseMillis, leaving, findings, "");
   }
 
   /**

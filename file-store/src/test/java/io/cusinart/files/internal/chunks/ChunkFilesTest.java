@@ -175,7 +175,7 @@ final class ChunkFilesTest {
     checkReport("Exchange.packs", new StorageReport(1, 2, 3, 4, true, findings));
     checkReport(
         "Exchange.fullAndFaulty",
-        new StorageReport(0, 2, 3, 4, true, findings.withDiskFault("f"), "s", true));
+        new StorageReport(0, 2, 3, 4, true, findings.withDiskFault("f"), "s"));
   }
 
   private void checkReport(String name, StorageReport report) {
