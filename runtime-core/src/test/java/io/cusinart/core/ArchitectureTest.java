@@ -164,7 +164,7 @@ final class ArchitectureTest {
         .haveNameMatching(
             "io\\.cusinart\\.core\\.(health\\.(NodeHealth|HealthRules|CheckState)|operator\\.probes\\.HealthPages"
                 + "|membership\\.monitoring\\.(SwimDetector|MonitoredMember|MonitoringRing|LocalHealth)"
-                + "|events\\.(MembershipDiff|HealthIssueDiff)|membership\\.(MemberRoles|ProtocolPolicy|Release14)|execution\\.(TaskQueue|NestedQueue|TaskSlots|MemoryLedger|PoolAdmission|PredictionAccuracy"
+                + "|events\\.(MembershipDiff|HealthIssueDiff)|membership\\.(MemberRoles|ProtocolPolicy)|execution\\.(TaskQueue|NestedQueue|TaskSlots|MemoryLedger|PoolAdmission|PredictionAccuracy"
                 + "|ProgramQueues|ThreadShares|StuckLimit|PoolGrowth|CpuSamples)"
                 + "|serialization\\.ClassPolicy)(\\$.*)?")
         .should(PureCode.bePure())

@@ -4,7 +4,6 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.execution.TaskRefusedException;
 import io.cusinart.core.leases.ThinClients;
-import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
@@ -171,14 +170,7 @@ record BuildNegotiation(
             CodeFile.idOf(files),
             each.described(),
             files.stream().map(file -> file.name() + " " + file.hash()).toList()));
-    return worker.loader().load(list, source, client, environmentOf(list));
-  }
-
-  private ProgramEnvironment environmentOf(CodeMessage.FileList list) {
-    ProgramEnvironment sent = list.environment();
-    return sent != null
-        ? sent
-        : callWithRetries(() -> worker.environments().apply(client.incarnation()), this::isMember);
+    return worker.loader().load(list, source, client, list.environment());
   }
 
   private byte[] read(CodeFile file, long offset) {

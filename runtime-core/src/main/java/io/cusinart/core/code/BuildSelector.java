@@ -5,7 +5,6 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskRefusedException;
-import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
@@ -20,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 
 /**
@@ -43,7 +41,6 @@ public final class BuildSelector {
    * The collaborators of a selector.
    *
    * @param identities returns the identity of a client in a protocol, once it has answered a call
-   * @param environments asks a program for the values that it passes to its tasks; blocks
    */
   public record Parts(
       KernelServices kernel,
@@ -51,8 +48,7 @@ public final class BuildSelector {
       BuildLoader loader,
       boolean tls,
       Function<PeerId, Optional<PeerIdentity>> identities,
-      AuditLog audit,
-      LongFunction<ProgramEnvironment> environments) {}
+      AuditLog audit) {}
 
   private record Key(long program, long stamp) {}
 

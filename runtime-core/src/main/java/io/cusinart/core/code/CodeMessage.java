@@ -6,7 +6,6 @@ import io.cusinart.core.services.RecordCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** A message of the protocol for code shipping. Immutable. */
 sealed interface CodeMessage {
@@ -54,13 +53,13 @@ sealed interface CodeMessage {
    * @param relay the incarnation of the worker from which the others read large files; 0 for none
    * @param checksums the {@link CodeFile#checksumOf} of the jars that the client has hashed, by
    *     hash
-   * @param environment the values that the build's classes are to see; null from release 14
+   * @param environment the values that the build's classes are to see
    */
   record FileList(
       List<CodeFile> files,
       long relay,
       Map<String, String> checksums,
-      @Nullable ProgramEnvironment environment)
+      ProgramEnvironment environment)
       implements CodeMessage {}
 
   /** Asks a client, or the relay of its build, for a {@link Chunk} of a file. */

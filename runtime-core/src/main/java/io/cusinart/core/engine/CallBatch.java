@@ -45,7 +45,7 @@ record CallBatch(
     return mayHaveRun && isOverdue(nowNanos);
   }
 
-  List<byte[]> encodedCalls() {
+  private List<byte[]> encodedCalls() {
     return calls.stream().map(QueuedCall::bytes).toList();
   }
 
@@ -62,11 +62,11 @@ record CallBatch(
   }
 
   /** Returns the context of the task, which belongs to the actor's program. */
-  ActorTasks.Context context(int addedDepth) {
+  ActorTasks.Context context() {
     int depth = 0;
     for (QueuedCall call : calls) {
       depth = Math.max(depth, call.context().depth());
     }
-    return calls.getFirst().context().inProgramOf(address, depth + addedDepth);
+    return calls.getFirst().context().inProgramOf(address, depth);
   }
 }

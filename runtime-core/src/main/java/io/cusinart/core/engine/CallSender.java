@@ -4,7 +4,6 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.Tells;
-import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.spawned.ActorTask;
 import io.cusinart.core.internal.spawned.NumberedCalls.Answer;
 import io.cusinart.core.serialization.Payload;
@@ -42,10 +41,6 @@ final class CallSender implements Tells.Receiver {
 
   private long lastNumber;
 
-  private record Release(ActorAddress of, boolean is14) {}
-
-  private volatile @Nullable Release release;
-
   /** Keeps the proxy in the node's weak map, so that later handles use the same queue. */
   @SuppressWarnings("unused") // only a strong reference
   private final Object proxy;
@@ -79,27 +74,12 @@ final class CallSender implements Tells.Receiver {
   @Override
   public boolean isBlocked() {
     CallBatch batch = stalledBatch();
-    return batch != null && (isOnRelease14(batch.address()) || probe.isBlocked(batch));
-  }
-
-  @Override
-  public boolean marksItsTasks() {
-    return !isOnRelease14(location.address());
+    return batch != null && probe.isBlocked(batch);
   }
 
   @Override
   public void warn(RuntimeFailure failure) {
     node.warnOfTell(location.address(), failure);
-  }
-
-  /** Tests if a worker knows neither numbered batches nor the header of an actor's tasks. */
-  boolean isOnRelease14(ActorAddress address) {
-    Release known = release;
-    if (known == null || !known.of().equals(address)) {
-      known = node.protocolOf(address).map(each -> new Release(address, each == 14)).orElse(null);
-      release = known;
-    }
-    return known != null && known.is14();
   }
 
   /** Returns a future that completes when the calls that are queued now have been answered. */
@@ -136,25 +116,14 @@ final class CallSender implements Tells.Receiver {
 
   private void send(CallBatch batch, long nowNanos) {
     inFlight = batch;
-    ActorAddress to = batch.address();
     try {
-      if (isOnRelease14(to)) {
-        var _ =
-            node.tasks.submitTo(
-                to.node(),
-                new ActorTask.Calls(to.id(), to.type(), batch.encodedCalls()),
-                batch.context(1),
-                to.timeout(),
-                outcome -> onOutcome(batch, outcome));
-      } else {
-        var _ =
-            node.tasks.submitTo(
-                to.node(),
-                batch.toTask(caller, nowNanos),
-                batch.context(0),
-                batch.timeout(nowNanos),
-                outcome -> onOutcome(batch, outcome));
-      }
+      var _ =
+          node.tasks.submitTo(
+              batch.address().node(),
+              batch.toTask(caller, nowNanos),
+              batch.context(),
+              batch.timeout(nowNanos),
+              outcome -> onOutcome(batch, outcome));
     } catch (RuntimeFailure.Invalid tooLarge) {
       node.after(Duration.ZERO, () -> failFirst(batch.calls(), tooLarge));
     }
@@ -162,8 +131,6 @@ final class CallSender implements Tells.Receiver {
 
   private void onOutcome(CallBatch batch, Outcome<?> outcome) {
     switch (outcome) {
-      case Outcome.Completed<?>(ActorTask.Results results, Receipt receipt) ->
-          onAnswer(batch, Answer.of(results, false), receipt);
       case Outcome.Completed<?> completed ->
           onAnswer(batch, (Answer) completed.orThrow(), completed.receipt());
       case Outcome.Rejected<?>(_, String detail, _, _) ->
@@ -241,10 +208,6 @@ final class CallSender implements Tells.Receiver {
 
   private void onUnknown(CallBatch sent, String reason) {
     CallBatch batch = sent.afterUnknownOutcome();
-    if (isOnRelease14(batch.address())) {
-      giveUp(batch, reason);
-      return;
-    }
     boolean overdue = batch.isOverdue(System.nanoTime());
     retry(batch, location::checkWorker, reason);
     CompletableFuture<@Nullable Object> only = batch.calls().getFirst().result();

@@ -1,6 +1,5 @@
 package io.cusinart.core.engine;
 
-import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
@@ -21,10 +20,8 @@ import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -36,18 +33,12 @@ public final class NamedActors {
   private final KernelServices kernel;
   private final boolean worker;
   private final PeerClient<NameMessage, NameMessage> peers;
-  private volatile Supplier<Optional<NodeId>> olderWorker = Optional::empty;
 
   NamedActors(KernelServices kernel, SpawnedActors spawned, boolean worker) {
     this.kernel = kernel;
     this.spawned = spawned;
     this.worker = worker;
     this.peers = kernel.peers().register(NameMessage.PROTOCOL, PeerHandler.blocking(this::answer));
-  }
-
-  /** Sets the search for a worker of a release that has no named actors. */
-  public void findOlderWorkerWith(Supplier<Optional<NodeId>> search) {
-    olderWorker = search;
   }
 
   <T> NamedActor<T> named(
@@ -86,12 +77,6 @@ public final class NamedActors {
     if (!spawned.isOpen()) {
       throw new RuntimeFailure.Unavailable("the engine is closed", Duration.ofSeconds(1));
     }
-    olderWorker
-        .get()
-        .ifPresent(older -> {
-          throw new RuntimeFailure.Invalid(
-              "named actors need release 15 on all workers; upgrade %s".formatted(older));
-        });
   }
 
   MembershipView view() {

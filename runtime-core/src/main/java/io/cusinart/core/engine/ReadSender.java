@@ -158,9 +158,6 @@ final class ReadSender {
         throw location.failure();
       }
       ActorAddress to = location.address();
-      if (calls.isOnRelease14(to)) {
-        return Optional.of(sendAsCall());
-      }
       switch (await(to)) {
         case Outcome.Completed<Results>(var results, _) when results.count() == 0 ->
             location.runLater(() -> location.onAbsent(to, results.incarnation()));
@@ -177,12 +174,6 @@ final class ReadSender {
         case Outcome<Results> failed -> failed.orThrow();
       }
       return Optional.empty();
-    }
-
-    private CompletableFuture<@Nullable Object> sendAsCall() {
-      var reply = new CompletableFuture<@Nullable Object>();
-      calls.add(new QueuedCall(call, context, reply, null));
-      return reply;
     }
 
     private boolean mayRepeatAfterLoss(ActorAddress of) {

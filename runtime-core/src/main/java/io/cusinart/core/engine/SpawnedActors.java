@@ -15,7 +15,6 @@ import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.handles.SpawnedHandle;
 import io.cusinart.core.internal.spawned.ActorHost;
 import io.cusinart.core.internal.spawned.ActorTask;
-import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.submission.jobs.JobReporter;
@@ -52,7 +51,6 @@ final class SpawnedActors {
   private final Map<Key, WeakReference<ActorProxy>> proxies = new WeakHashMap<>();
   final CallBudget budget = new CallBudget(Runtime.getRuntime().maxMemory());
   private final ProgramTells program;
-  private final NodeManager nodes;
 
   SpawnedActors(
       KernelServices kernel,
@@ -67,7 +65,6 @@ final class SpawnedActors {
     this.census = new CallCensus(kernel);
     placer.onMembership(kernel.membership().now());
     var _ = kernel.membership().onChange(placer::onMembership);
-    this.nodes = kernel.service(NodeManager.class);
     this.program = new ProgramTells(() -> tasks.engine().shutdown.hasCancelled());
     var _ = kernel.provide(ProgramTells.class, program);
   }
@@ -218,11 +215,6 @@ final class SpawnedActors {
 
   boolean hasWorkerOf(ActorAddress actor) {
     return kernel.membership().now().member(actor.worker().incarnation()).isPresent();
-  }
-
-  /** Returns the protocol number of an actor's worker; empty if that is not known yet. */
-  Optional<Integer> protocolOf(ActorAddress actor) {
-    return nodes.protocolOf(actor.worker().incarnation());
   }
 
   boolean isCalledFromItself(ActorAddress actor) {

@@ -11,7 +11,6 @@ import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.handles.InputMissingException;
-import io.cusinart.core.internal.handles.TimeFormat;
 import io.cusinart.core.internal.handles.UnstorableResult;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.program.ProgramEnvironment;
@@ -24,7 +23,6 @@ import io.cusinart.core.protocol.context.ContextHeaders;
 import io.cusinart.core.protocol.context.IndependenceHeader;
 import io.cusinart.core.protocol.context.IsolationHeaders;
 import io.cusinart.core.protocol.context.Propagators;
-import io.cusinart.core.protocol.context.TimeFormatHeader;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -123,9 +121,6 @@ final class AttemptBody {
     }
     if (type == ComputationCopier.class) {
       return copy;
-    }
-    if (type == TimeFormat.class) {
-      return TimeFormatHeader.formatOf(task.originOrNone().headers());
     }
     Object service = views.viewOf(requireService(type));
     if (type == StateManager.class) {

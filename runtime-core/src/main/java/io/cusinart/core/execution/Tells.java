@@ -30,9 +30,6 @@ public final class Tells {
     /** Tests if a reply is overdue because the actor waits, possibly for the sender. */
     boolean isBlocked();
 
-    /** Tests if the tasks for which the actor waits can tell that by their headers. */
-    boolean marksItsTasks();
-
     /** Has the program print a failure that its code may never see. */
     void warn(RuntimeFailure failure);
   }
@@ -226,8 +223,7 @@ public final class Tells {
 
     private boolean isOver(long awaited, boolean cautious) {
       synchronized (Tells.this) {
-        return answered >= awaited
-            || ((cautious || (ofTask && !receiver.marksItsTasks())) && receiver.isBlocked());
+        return answered >= awaited || (cautious && receiver.isBlocked());
       }
     }
 

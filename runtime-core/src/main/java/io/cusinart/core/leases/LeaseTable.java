@@ -90,11 +90,10 @@ final class LeaseTable {
     return checkNewClient(request);
   }
 
-  /** A request without a number is served, because the clients of release 14 send none. */
   private Optional<String> findProtocolConflict(Request request) {
     var self = new ProtocolPolicy.Peer(views.self().orElseThrow().node(), ProtocolPolicy.CURRENT);
-    return ProtocolPolicy.Peer.of(request.client(), request.roles())
-        .flatMap(client -> ProtocolPolicy.findReasonToRefuse(self, client));
+    return ProtocolPolicy.findReasonToRefuse(
+        self, ProtocolPolicy.Peer.ofThinClient(request.client(), request.roles()));
   }
 
   private Optional<Refused> checkNewClient(Request request) {

@@ -66,7 +66,7 @@ public final class MemberRoles {
     return number(roles, PROTOCOL)
         .or(() ->
             roles.stream().anyMatch(role -> role.startsWith(NAME))
-                ? Optional.of(Release14.protocolOf(roles))
+                ? Optional.of(ProtocolPolicy.UNNUMBERED)
                 : Optional.empty());
   }
 

@@ -17,10 +17,10 @@ import java.util.Set;
 public final class ProtocolPolicy {
 
   /** The protocol number of this release. */
-  public static final int CURRENT = 15;
+  public static final int CURRENT = 16;
 
-  /** Stands for this and all earlier releases, which their roles do not tell apart. */
-  static final int UNNUMBERED = 13;
+  /** Stands for this and all earlier releases, which announce no number. */
+  static final int UNNUMBERED = 14;
 
   /** A node with its protocol number. Immutable. */
   public record Peer(NodeInfo node, int protocol) {
@@ -28,6 +28,11 @@ public final class ProtocolPolicy {
     /** Returns the peer with these roles; empty for a foreign member, which no rule concerns. */
     public static Optional<Peer> of(NodeInfo node, Set<String> roles) {
       return MemberRoles.protocol(roles).map(protocol -> new Peer(node, protocol));
+    }
+
+    /** Returns the thin client that has requested a lease with these roles. */
+    public static Peer ofThinClient(NodeInfo node, Set<String> roles) {
+      return new Peer(node, MemberRoles.protocol(roles).orElse(UNNUMBERED));
     }
 
     private boolean conflictsWith(Peer other) {

@@ -5,9 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.core.membership.MemberRoles;
-import io.cusinart.core.membership.Release14;
 import io.cusinart.core.membership.monitoring.MemberProfile;
-import io.cusinart.core.node.restarts.SupervisedProcess;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.SubmissionSettings;
@@ -108,15 +106,11 @@ final class NodeConfig {
   private static List<String> roles(NodeSettings settings, int port) {
     var roles = new ArrayList<>(MemberRoles.of(settings, port));
     roles.add(NodeVersion.ownRole());
-    roles.addAll(Release14.featureRoles(settings));
     if (settings.kernel().transport().enabled()) {
       roles.add(MemberRoles.HEALTH_CALLS);
       roles.add(profile(settings).toRole());
       if (settings.worker()) {
         roles.add(MemberRoles.LEASES);
-        if (System.getProperty(SupervisedProcess.PROPERTY) != null) {
-          roles.add(Release14.SUPERVISED_ROLE);
-        }
       }
     }
     return roles;

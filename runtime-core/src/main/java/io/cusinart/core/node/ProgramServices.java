@@ -1,21 +1,17 @@
 package io.cusinart.core.node;
 
 import com.typesafe.config.Config;
-import io.cusinart.api.NodeId;
 import io.cusinart.api.Stages;
 import io.cusinart.core.admin.LossNotice;
 import io.cusinart.core.code.BuildLoader;
 import io.cusinart.core.code.BuildSelector;
 import io.cusinart.core.code.ClassPath;
 import io.cusinart.core.code.CodeSettings;
-import io.cusinart.core.engine.NamedActors;
 import io.cusinart.core.engine.Submitters;
 import io.cusinart.core.execution.TaskScopes;
 import io.cusinart.core.internal.names.NameHost;
 import io.cusinart.core.internal.spawned.ActorHost;
 import io.cusinart.core.joining.client.ConnectBackService;
-import io.cusinart.core.membership.NodeManager;
-import io.cusinart.core.membership.Release14;
 import io.cusinart.core.node.memory.NodeMemory;
 import io.cusinart.core.node.programs.ClientSupport;
 import io.cusinart.core.node.programs.WorkerSupport;
@@ -102,10 +98,6 @@ final class ProgramServices {
       SharedValues shared,
       Supplier<Incarnation> current) {
     state.services().provideBuiltIn(SharedValues.class, shared);
-    state
-        .services()
-        .require(NamedActors.class)
-        .findOlderWorkerWith(() -> findWorkerOfRelease14(state.nodes()));
     var traces = new TraceService(services, () -> current.get().components().engine());
     if (!state.settings().worker()) {
       var role = new ShippingRole(state.nodes());
@@ -155,13 +147,6 @@ final class ProgramServices {
     var _ = RestartGuard.ofLoss(actors.census()::previewLoss).addTo(services);
     Registration handover = services.beforeRemoval(new LossNotice(actors.census()::previewLoss));
     var _ = services.beforeLeaving(handover::close);
-  }
-
-  private static Optional<NodeId> findWorkerOfRelease14(NodeManager nodes) {
-    return nodes.snapshot().stream()
-        .filter(each -> Release14.isWorker(each.info(), each.roles()))
-        .map(each -> each.info().id())
-        .findFirst();
   }
 
   /** Releases the resources of all programs. Idempotent. */

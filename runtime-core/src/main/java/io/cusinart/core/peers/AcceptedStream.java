@@ -86,10 +86,7 @@ final class AcceptedStream<Q, R> implements ChannelListener<Object, Q> {
   }
 
   private void sendReply(Object answer, Consumer<? super Object> reply) {
-    if (answer instanceof CallFailure && opening.isFormer()) {
-      // A caller takes repeated refusals to mean that this worker has no replica.
-      close();
-    } else if (!ended) {
+    if (!ended) {
       reply.accept(answer);
     }
   }

@@ -1,7 +1,6 @@
 package io.cusinart.core.peers;
 
 import io.cusinart.core.membership.ClusterMembership;
-import io.cusinart.core.membership.Release14;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
@@ -29,7 +28,6 @@ public final class NodePeers implements Peers {
 
   private final LocalNode node;
   private final Map<String, ProtocolClient<?, ?>> protocols = new ConcurrentHashMap<>();
-  private final Map<String, StreamManager.Registration> formerMagics = new ConcurrentHashMap<>();
 
   /** Creates the protocols of a node, and accepts streams for them from now on. */
   public NodePeers(StreamManager streams, ClusterMembership membership, Scheduler scheduler) {
@@ -50,10 +48,6 @@ public final class NodePeers implements Peers {
       throw new StreamRejectedException(
           "its certificate is not that of node " + opening.from().id());
     }
-    return accept(stream, opening);
-  }
-
-  private StreamListener accept(TransportStream stream, StreamOpening opening) {
     if (!node.membership().isCurrent(opening.to())) {
       throw otherIncarnation();
     }
@@ -77,15 +71,6 @@ public final class NodePeers implements Peers {
       throw new IllegalStateException(
           "the protocol [%s] is registered on this node; close that registration first"
               .formatted(name));
-    }
-    Integer former = Release14.STREAM_MAGICS.get(name);
-    if (former != null) {
-      formerMagics.put(
-          name,
-          node.streams()
-              .registerHandler(
-                  former,
-                  (stream, bytes) -> accept(stream, StreamOpening.readFormer(name, bytes))));
     }
     return client;
   }
@@ -114,11 +99,6 @@ public final class NodePeers implements Peers {
   }
 
   private void unregister(ProtocolClient<?, ?> client) {
-    if (protocols.remove(client.name(), client)) {
-      StreamManager.Registration former = formerMagics.remove(client.name());
-      if (former != null) {
-        former.close();
-      }
-    }
+    protocols.remove(client.name(), client);
   }
 }

@@ -117,9 +117,7 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
   StreamListener accept(TransportStream stream, StreamOpening opening) {
     PeerId from = opening.from();
     PeerInbox<Q, R> inbox =
-        opening.isFormer()
-            ? new PeerInbox<>(from, protocol, handler)
-            : inboxes.computeIfAbsent(from, _ -> new PeerInbox<>(from, protocol, handler));
+        inboxes.computeIfAbsent(from, _ -> new PeerInbox<>(from, protocol, handler));
     var next = new AcceptedStream<>(stream, opening, protocol.requests(), inbox, accepted::remove);
     accepted.add(next);
     if (closed || !node.membership().isCurrent(opening.to())) {
@@ -127,12 +125,7 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
       accepted.remove(next);
       throw NodePeers.otherIncarnation();
     }
-    connections.forEach((peer, connection) -> {
-      // A former opening does not name its sender, which may be any of the peers.
-      if (peer.equals(from) || opening.isFormer()) {
-        connection.retryNow();
-      }
-    });
+    Optional.ofNullable(connections.get(from)).ifPresent(PeerConnection::retryNow);
     return next.listen(protocol, channelSettings());
   }
 

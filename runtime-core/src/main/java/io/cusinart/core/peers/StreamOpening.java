@@ -1,7 +1,6 @@
 package io.cusinart.core.peers;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.membership.Release14;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
@@ -13,7 +12,7 @@ import io.netty.buffer.Unpooled;
  * The first message of a stream between two nodes. Immutable.
  *
  * @param to incarnation of the receiving node, since a newer one may have taken its address
- * @param from the node that opens the stream; {@link #UNNAMED} if it does not say
+ * @param from the node that opens the stream
  * @param protocol name of the protocol
  */
 record StreamOpening(long to, PeerId from, String protocol) {
@@ -21,17 +20,10 @@ record StreamOpening(long to, PeerId from, String protocol) {
   /** Magic of the streams of all protocols. */
   static final int MAGIC = 'P';
 
-  /** The sender of a stream with one of the {@link Release14#STREAM_MAGICS}, which names none. */
-  static final PeerId UNNAMED = new PeerId(new NodeId("unnamed"), 0);
-
   private static final int TO = 1;
   private static final int FROM = 2;
   private static final int NAME = 3;
   private static final int PROTOCOL = 4;
-
-  boolean isFormer() {
-    return Release14.STREAM_MAGICS.containsKey(protocol);
-  }
 
   byte[] toBytes() {
     ByteBuf target = Unpooled.buffer();
@@ -65,11 +57,5 @@ record StreamOpening(long to, PeerId from, String protocol) {
       }
     }
     return new StreamOpening(to, new PeerId(new NodeId(name), from), protocol);
-  }
-
-  /** Reads an opening of release 14 that has only the receiver's incarnation. */
-  static StreamOpening readFormer(String protocol, ByteBuf bytes) {
-    long to = bytes.readableBytes() == Long.BYTES ? bytes.readLong() : 0;
-    return new StreamOpening(to, UNNAMED, protocol);
   }
 }

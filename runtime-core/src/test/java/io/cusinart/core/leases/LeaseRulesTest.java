@@ -61,14 +61,16 @@ class LeaseRulesTest {
 
   @Test
   void leaseIsRefusedOnlyForAProtocolNumberThatDiffersByMoreThanOne() {
-    assertThat(checkRequestWith()).isEmpty();
+    assertThat(checkRequestWith().map(Refused::toString).orElseThrow())
+        .contains("node c runs release 14 or earlier", "start c with release 16");
     assertThat(checkRequestWith("cusinart-protocol-15")).isEmpty();
     assertThat(checkRequestWith("cusinart-protocol-16")).isEmpty();
-    assertThat(checkRequestWith("cusinart-protocol-17"))
+    assertThat(checkRequestWith("cusinart-protocol-17")).isEmpty();
+    assertThat(checkRequestWith("cusinart-protocol-18"))
         .contains(
             new Refused(
                 Refused.Cause.INVALID,
-                "node c runs release 17, and cannot join node w0 at w0:1, which runs release 15; upgrade the cluster to release 16 first, or stop all its nodes and start them with release 17"));
+                "node c runs release 18, and cannot join node w0 at w0:1, which runs release 16; upgrade the cluster to release 17 first, or stop all its nodes and start them with release 18"));
   }
 
   @Test

@@ -219,19 +219,16 @@ class LeaseServiceTest {
     assertThat(connect("c", a).failure())
         .isInstanceOf(RuntimeFailure.Invalid.class)
         .hasMessageContainingAll(
-            "cannot join node old at", "upgrade the cluster to release 14 first");
+            "cannot join node old at", "upgrade the cluster to release 15 first");
 
     a.nodes()
-        .register(
-            old,
-            "",
-            Set.of(MemberRoles.LEASES, "cusinart-name-old", "cusinart-shared-computations"));
+        .register(old, "", Set.of(MemberRoles.LEASES, "cusinart-name-old", "cusinart-protocol-15"));
     a.service().attach(a.info(), _ -> {}, () -> "");
     Client client = connect("d", a).listed();
     assertThat(a.nodes().snapshot())
         .filteredOn(each -> each.info().incarnation() == client.incarnation())
         .singleElement()
-        .matches(each -> each.roles().contains("cusinart-protocol-15"));
+        .matches(each -> each.roles().contains("cusinart-protocol-16"));
   }
 
   @Test

@@ -18,7 +18,7 @@ final class MemberRolesTest {
         .containsExactly(
             "cusinart-name-a-1",
             "cusinart-port-7",
-            "cusinart-protocol-15",
+            "cusinart-protocol-16",
             "cusinart-label-disk=ssd",
             "cusinart-label-gpu",
             "cusinart-worker");
@@ -28,7 +28,7 @@ final class MemberRolesTest {
   @Test
   void clientDoesNotGetTheWorkerRole() {
     assertThat(MemberRoles.of(WORKER.asClient(), 7))
-        .containsExactly("cusinart-name-a-1", "cusinart-port-7", "cusinart-protocol-15");
+        .containsExactly("cusinart-name-a-1", "cusinart-port-7", "cusinart-protocol-16");
   }
 
   @Test

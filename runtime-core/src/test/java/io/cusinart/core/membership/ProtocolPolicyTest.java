@@ -9,7 +9,6 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.TestSeed;
 import io.cusinart.core.membership.ProtocolPolicy.Peer;
-import io.cusinart.core.settings.NodeSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,30 +40,14 @@ final class ProtocolPolicyTest {
   }
 
   @Test
-  void numberIsAnnouncedOrFollowsFromTheOtherRoles() {
+  void nodeThatAnnouncesNoNumberCountsAsRelease14() {
     String name = "cusinart-name-a";
     assertThat(numberOf(name, "cusinart-protocol-16")).contains(16);
-    assertThat(numberOf(name, "cusinart-protocol-15", "cusinart-shared-computations")).contains(15);
-    assertThat(numberOf(name, "cusinart-shared-computations")).contains(14);
-    assertThat(numberOf(name, "cusinart-state-2", "cusinart-protocol-x")).contains(13);
+    assertThat(numberOf(name)).contains(14);
+    assertThat(numberOf(name, "cusinart-protocol-x")).contains(14);
     assertThat(numberOf("cusinart-protocol-17")).as("a thin client").contains(17);
-    assertThat(numberOf("cusinart-health-calls")).as("a thin client of release 14").isEmpty();
+    assertThat(Peer.ofThinClient(client(16).node(), Set.of()).protocol()).isEqualTo(14);
     assertThat(numberOf("dc-default", "cusinart-worker")).as("a foreign member").isEmpty();
-  }
-
-  @Test
-  void release14FindsTheRolesOfItsFeatures() {
-    List<String> ofClient = Release14.featureRoles(NodeSettings.defaults().asClient());
-    assertThat(ofClient)
-        .containsExactlyInAnyOrder(
-            "cusinart-state-2",
-            "cusinart-utc-results",
-            "cusinart-isolation",
-            "cusinart-job-inputs",
-            "cusinart-shared-computations");
-    assertThat(Release14.featureRoles(NodeSettings.defaults()))
-        .containsAll(ofClient)
-        .contains("cusinart-resumption", "cusinart-independent-elements");
   }
 
   @Test
@@ -77,12 +60,12 @@ final class ProtocolPolicyTest {
 
   @Test
   void startingNodeNamesTheMemberAndTheStep() {
-    assertThat(findObjection(worker(15), List.of(worker(14), worker(13))))
+    assertThat(findObjection(worker(16), List.of(worker(15), worker(14))))
         .contains(
-            "node w15 runs release 15, and cannot join node w13 at w13:1, which runs release 13 or earlier; upgrade the cluster to release 14 first, or stop all its nodes and start them with release 15");
-    assertThat(findObjection(client(15), List.of(worker(16), worker(17))))
+            "node w16 runs release 16, and cannot join node w14 at w14:1, which runs release 14 or earlier; upgrade the cluster to release 15 first, or stop all its nodes and start them with release 16");
+    assertThat(findObjection(client(16), List.of(worker(17), worker(18))))
         .contains(
-            "node c15 runs release 15, and cannot join node w17 at w17:1, which runs release 17; start c15 with release 17");
+            "node c16 runs release 16, and cannot join node w18 at w18:1, which runs release 18; start c16 with release 18");
   }
 
   @Test
@@ -116,12 +99,12 @@ final class ProtocolPolicyTest {
 
   @Test
   void onlyWorkersRemoveAndOnlyOlderMembersThatWouldStay() {
-    assertThat(findReasonToRemove(worker(15), in(NodeState.JOINING, client(13))))
+    assertThat(findReasonToRemove(worker(16), in(NodeState.JOINING, client(14))))
         .contains(
-            "node c13 runs release 13 or earlier, and cannot join node w15 at w15:1, which runs release 15; start c13 with release 15");
-    assertThat(findReasonToRemove(client(15), worker(13))).isEmpty();
-    assertThat(findReasonToRemove(worker(15), worker(17))).isEmpty();
-    assertThat(findReasonToRemove(worker(15), in(NodeState.DRAINING, worker(13)))).isEmpty();
+            "node c14 runs release 14 or earlier, and cannot join node w16 at w16:1, which runs release 16; start c14 with release 16");
+    assertThat(findReasonToRemove(client(16), worker(14))).isEmpty();
+    assertThat(findReasonToRemove(worker(16), worker(18))).isEmpty();
+    assertThat(findReasonToRemove(worker(16), in(NodeState.DRAINING, worker(14)))).isEmpty();
   }
 
   /** All workers are up before any has decided, so each also sees those that will not stay. */

@@ -124,7 +124,7 @@ final class ProtocolGuardTest {
   void workerRemovesOnlyTheMemberThatIsTooOldAndReportsItOnce() {
     Cusinart worker = start(DEFAULTS.withName("a"));
     start(DEFAULTS.withName("b").withSeeds(List.of(worker.self().address())).asClient());
-    awaitUp(join(worker, "cusinart-name-previous", "cusinart-shared-computations"));
+    awaitUp(join(worker, "cusinart-name-previous", "cusinart-protocol-15"));
     awaitUp(join(worker, "foreign"));
     List<NodeInfo> before =
         await()
@@ -139,7 +139,7 @@ final class ProtocolGuardTest {
 
     await().atMost(SOON).untilAsserted(() -> assertThat(worker.nodes().nodes()).isEqualTo(before));
     String reason =
-        "node old runs release 13 or earlier, and cannot join node a at %s, which runs release 15; start old with release 15"
+        "node old runs release 14 or earlier, and cannot join node a at %s, which runs release 16; start old with release 16"
             .formatted(worker.self().address());
     assertThat(log.lines()).containsExactly("Node [a] refuses [old]: " + reason);
     assertThat(refusalsAt(worker))
@@ -151,7 +151,7 @@ final class ProtocolGuardTest {
   @Test
   void memberThatIsTooNewIsNeverListedAsUpAndKeepsNobodyOut() {
     Cusinart worker = start(DEFAULTS.withName("a"));
-    awaitUp(join(worker, "cusinart-name-later", "cusinart-protocol-17"));
+    awaitUp(join(worker, "cusinart-name-later", "cusinart-protocol-18"));
 
     start(DEFAULTS.withName("b").withSeeds(List.of(worker.self().address())).asClient());
 
@@ -172,8 +172,8 @@ final class ProtocolGuardTest {
       assertThatThrownBy(() -> start(each))
           .isInstanceOf(RuntimeFailure.Invalid.class)
           .hasMessageContainingAll(
-              "node new runs release 15, and cannot join node old at",
-              "upgrade the cluster to release 14 first");
+              "node new runs release 16, and cannot join node old at",
+              "upgrade the cluster to release 15 first");
       await().atMost(SOON).until(() -> old.state().members().size() == 1);
     }
 
@@ -184,10 +184,10 @@ final class ProtocolGuardTest {
   @Test
   void nodeLeavesAClusterThatIsTooNew() {
     NodeSettings settings =
-        form(startMember("cusinart-name-later", "cusinart-protocol-17", MemberRoles.WORKER));
+        form(startMember("cusinart-name-later", "cusinart-protocol-18", MemberRoles.WORKER));
 
     assertThatThrownBy(() -> start(settings))
         .isInstanceOf(RuntimeFailure.Invalid.class)
-        .hasMessageContainingAll("cannot join node later at", "start new with release 17");
+        .hasMessageContainingAll("cannot join node later at", "start new with release 18");
   }
 }

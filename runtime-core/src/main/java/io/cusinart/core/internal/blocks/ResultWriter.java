@@ -37,7 +37,6 @@ final class ResultWriter implements AutoCloseable {
   private final BlockStore store;
   private final UserObjectCodec codec;
   private final TaskContext task;
-  private final TimeFormat times;
   private final StoredValue value;
   private final long[] sizes;
   private final CRC32C[] checksums;
@@ -48,7 +47,6 @@ final class ResultWriter implements AutoCloseable {
     this.store = store;
     this.codec = codec;
     this.task = task;
-    this.times = task.service(TimeFormat.class);
     var key = new BlockKey(task.id(), task.attempt(), BlockKey.ALL);
     this.value = new StoredValue(key, partCount, StoredValue.Kind.ORIGINAL);
     this.sizes = new long[partCount];
@@ -61,7 +59,7 @@ final class ResultWriter implements AutoCloseable {
   byte @Nullable [] writeWhole(@Nullable Object result) {
     Payload encoded;
     try {
-      encoded = codec.pack(result, times);
+      encoded = codec.pack(result, TimeFormat.UTC);
     } catch (RuntimeFailure.Invalid refused) {
       throw new UnencodableException("the result cannot be stored: " + refused.getMessage());
     }
@@ -71,7 +69,8 @@ final class ResultWriter implements AutoCloseable {
 
   /** Reads the elements to their end, and stores them. */
   <E> void writeParts(Parts<E> parts) {
-    try (var blocks = new BlockEncoder(codec, times, sizes.length, blockBytes, this::append)) {
+    try (var blocks =
+        new BlockEncoder(codec, TimeFormat.UTC, sizes.length, blockBytes, this::append)) {
       parts
           .elements()
           .sequential()

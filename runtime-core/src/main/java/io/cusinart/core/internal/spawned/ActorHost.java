@@ -123,15 +123,6 @@ public final class ActorHost {
     return type.isAnonymousClass() || type.isHidden() ? type.getName() : type.getSimpleName();
   }
 
-  /** Serves a caller of release 14. */
-  Results call(ActorTask.Calls request, TaskContext task) throws InterruptedException {
-    Results results = run(request.id(), request.calls(), task);
-    if (task.cancelled()) {
-      throw new InterruptedException("the calls were cancelled");
-    }
-    return results;
-  }
-
   Answer call(NumberedCalls batch, TaskContext task) throws InterruptedException {
     long own = incarnation();
     if (batch.incarnation() != own) {

@@ -44,11 +44,11 @@ public sealed interface ActorTask<R> extends DistributedComputation<Boolean, R>,
    */
   record Spawned(NodeId node, int hosted, @Nullable ActorAddress address, String refusal) {}
 
-  /** Runs the first of these calls, or more of them. A call without bytes closes the actor. */
+  /** Never sent, but part of the fingerprints of the other tasks of this sealed type. */
   record Calls(UUID id, String type, List<byte[]> calls) implements ActorTask<Results> {
     @Override
-    public Results execute(Boolean unused, TaskContext task) throws InterruptedException {
-      return task.service(ActorHost.class).call(this, task);
+    public Results execute(Boolean unused, TaskContext task) {
+      throw new UnsupportedOperationException("calls are sent as NumberedCalls");
     }
 
     @Override

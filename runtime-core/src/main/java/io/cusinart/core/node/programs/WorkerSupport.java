@@ -95,8 +95,7 @@ public final class WorkerSupport implements TaskScopes {
                 builds,
                 identities.isPresent(),
                 identities.orElse(_ -> Optional.empty()),
-                new AuditLog(),
-                programs::environmentOf),
+                new AuditLog()),
             classPath);
     selector.keepChoicesOf(names::holds);
     this.outputs = new OutputSenders(kernel);

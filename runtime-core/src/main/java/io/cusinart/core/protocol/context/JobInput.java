@@ -83,7 +83,7 @@ public record JobInput(String job, String pattern, long index) {
     return new JobInput(job, pattern, index + places);
   }
 
-  /** Returns the id of the job; empty if its submitter has the previous release. */
+  /** Returns the id of the job; empty if {@link #job} has only its name. */
   public String jobId() {
     int start = job.length() - ID_CHARS;
     return start > 0 && job.charAt(start - 1) == '\n' ? job.substring(start) : "";

@@ -1,12 +1,11 @@
 package io.cusinart.core.protocol.context;
 
-import io.cusinart.core.internal.handles.TimeFormat;
 import java.util.Map;
 
 /**
- * The header of a task whose shared result has its times in UTC. The owner decides that once,
- * because a recomputation must yield the same bytes. Neither nested tasks nor propagators see the
- * header. Stateless.
+ * The header without which a worker of release 15 would not write the times of a shared result in
+ * UTC. Later workers always do, so that a recomputation yields the same bytes. Neither nested tasks
+ * nor propagators see the header. Stateless.
  */
 public final class TimeFormatHeader {
 
@@ -17,11 +16,6 @@ public final class TimeFormatHeader {
   /** Returns the headers with this one. */
   public static Map<String, String> addTo(Map<String, String> headers) {
     return ContextHeaders.merge(headers, Map.of(NAME, "true"));
-  }
-
-  /** Returns the format for the shared result of a task with these headers. */
-  public static TimeFormat formatOf(Map<String, String> headers) {
-    return headers.containsKey(NAME) ? TimeFormat.UTC : TimeFormat.LOCAL;
   }
 
   /** Returns the other headers. */
