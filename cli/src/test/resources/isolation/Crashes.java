@@ -1,5 +1,6 @@
 import module java.base;
 import io.cusinart.api.*;
+import io.cusinart.api.state.StateManager;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.dataflow.Dataset;
@@ -19,12 +20,28 @@ class Crashes {
   }
 
   /** Occupies a thread of the cpu pool without using a processor. A bad input crashes halfway. */
-  record Convert(Set<Integer> bad) implements DistributedComputation<Integer, Integer> {
+  record Convert(Set<Integer> bad, String crash) implements DistributedComputation<Integer, Integer> {
     public Integer execute(Integer input, TaskContext task) {
       call(USLEEP, 100_000);
-      call(bad.contains(input) ? STRLEN : USLEEP, bad.contains(input) ? 0 : 100_000);
+      switch (bad.contains(input) ? crash : "") {
+        case "" -> call(USLEEP, 100_000);
+        case "abort" -> call(libc("abort"), 0);
+        case "double-free" -> freeTwice();
+        case "sigkill" -> call(libc("raise"), 9);
+        default -> call(STRLEN, 0);
+      }
       return 2 * input;
     }
+  }
+
+  /** The C library aborts while it holds the lock of its heap, which a crash report needs too. */
+  static void freeTwice() {
+    MethodHandle free = libc("free");
+    long first = Arena.global().allocate(50_000).address();
+    Arena.global().allocate(50_000);
+    call(free, first);
+    call(free, first);
+    call(libc("abort"), 0);
   }
 
   static MethodHandle libc(String function) {
@@ -75,15 +92,57 @@ class Crashes {
     IO.println("written: " + done + ", failed: " + failures.size() + " " + failures.stream().distinct().limit(3).toList());
   }
 
+  /** Writes numbers to four stores until the file "end" exists, and then reads the confirmed ones. */
+  static void audit(Cusinart client, Path gates) {
+    var store = KvsClient.connect(client.services()).asMap();
+    var log = CommitLogs.open(client.services()).create("events");
+    var totals = Entities.open(client.services()).stored("total", new Total(0));
+    var state = client.services().service(StateManager.class);
+    Map<String, Consumer<String>> writes = Map.of(
+        "store", key -> store.put(key, "value"),
+        "log", key -> Stages.join(log.append("key", key)),
+        "entities", key -> totals.ask(key, 1L).join(),
+        "state", key -> state.pnCounter(key).blocking().increment(1));
+    writes.values().forEach(write -> write.accept("first"));
+    IO.println("writing");
+    var confirmed = new ConcurrentLinkedQueue<Map.Entry<String, String>>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int number = 0; Files.notExists(gates.resolve("end")); number++, LockSupport.parkNanos(100_000_000)) {
+        String key = "key-" + number;
+        writes.forEach((name, write) -> threads.submit(() -> {
+          write.accept(key);
+          confirmed.add(Map.entry(name, key));
+        }));
+      }
+    }
+    var logged = new HashSet<String>();
+    long end = Stages.join(log.describe()).next();
+    for (long from = 0; from < end; ) {
+      for (var record : Stages.join(log.read(from, 500))) {
+        logged.add(record.text());
+        from++;
+      }
+    }
+    Map<String, Predicate<String>> reads = Map.of(
+        "store", store::containsKey,
+        "log", logged::contains,
+        "entities", key -> totals.ask(key, 0L).join() == 1,
+        "state", key -> state.pnCounter(key).blocking().get() == 1);
+    IO.println("confirmed: " + confirmed.size() + ", lost: " + confirmed.stream().filter(each -> !reads.get(each.getKey()).test(each.getValue())).toList());
+  }
+
   /** Before an input whose file "hold-N" exists, the source waits for the file "go-N". */
-  static void convert(ExecutionEngine engine, Path gates, Delivery delivery, String indexes) {
+  static void convert(ExecutionEngine engine, Path gates, String kind, String indexes) {
     Set<Integer> bad = Stream.of(indexes.split(",")).map(Integer::valueOf).collect(Collectors.toSet());
-    Iterable<Integer> inputs = () -> IntStream.range(0, 300).peek(input -> {
+    Iterable<Integer> inputs = () -> IntStream.range(0, kind.startsWith("at-") ? 300 : 20).peek(input -> {
       if (Files.exists(gates.resolve("hold-" + input))) {
         await(gates.resolve("go-" + input));
       }
     }).iterator();
-    try (var all = engine.stream(new Convert(bad), inputs, Options.DEFAULT.withDelivery(delivery))) {
+    Options options = kind.equals("at-most-once") ? Options.DEFAULT.withDelivery(Delivery.atMostOnce()) : Options.DEFAULT;
+    // A blocking task runs on a virtual thread, which the crash report does not name.
+    var convert = DistributedComputation.withCost(kind.equals("abort") ? ComputationCost.UNKNOWN.asBlocking() : ComputationCost.UNKNOWN, new Convert(bad, kind));
+    try (var all = engine.stream(convert, inputs, options)) {
       all.forEach(each -> {
         try {
           IO.println(each.orThrow() == 2 * each.input() ? "right" : "wrong");
@@ -117,15 +176,18 @@ class Crashes {
   /** Runs a correct job that loses node-3, and prints the distinct results of its retries. */
   static void correct(ExecutionEngine engine, String gates, String kind) {
     PerWorker<String> loaded = PerWorker.of(Crashes::place);
-    DistributedComputation<Integer, String> work = (_, task) -> {
+    DistributedComputation<Integer, String> work = (input, task) -> {
       if (kind.equals("broken-library") && task.node().value().equals("node-3")) {
+        call(STRLEN, 0);
+      }
+      if (kind.equals("object-crash") && input == 20 && task.attempt() == 1) {
         call(STRLEN, 0);
       }
       awaitKill(gates, task);
       call(USLEEP, kind.equals("many-once") ? 1_000 : 20_000);
       return switch (kind) {
         case "per-worker" -> loaded.get(task);
-        case "object", "object-once" -> {
+        case "object", "object-once", "object-crash" -> {
           try {
             yield askLibrary("place", task);
           } catch (RuntimeException _) {
@@ -137,7 +199,7 @@ class Crashes {
     };
     var options = Options.DEFAULT.withDelivery(kind.endsWith("once") ? Delivery.atMostOnce() : Options.DEFAULT.delivery());
     var counts = new TreeSet<String>();
-    try (var all = engine.stream(work, IntStream.range(0, kind.equals("many-once") ? 30_000 : 200).boxed().toList(), options)) {
+    try (var all = engine.stream(work, IntStream.range(0, kind.equals("many-once") ? 30_000 : kind.equals("object-crash") ? 40 : 200).boxed().toList(), options)) {
       all.forEach(each -> counts.add(each.outcome() instanceof Outcome.Completed<String> done
           ? (done.receipt().attempts().size() > 1 ? "again in " : "in ") + done.value()
           : each.outcome().getClass().getSimpleName()));
@@ -159,8 +221,8 @@ class Crashes {
     try (var client = Cusinart.connect()) {
       switch (words[0]) {
         case "write" -> write(client, gates);
-        case "at-least-once" -> convert(client.engine(), gates, Options.DEFAULT.delivery(), words[2]);
-        case "at-most-once" -> convert(client.engine(), gates, Delivery.atMostOnce(), words[2]);
+        case "audit" -> audit(client, gates);
+        case "at-least-once", "at-most-once", "abort", "double-free", "sigkill" -> convert(client.engine(), gates, words[0], words[2]);
         case "exit" -> IO.println(Stages.join(client.engine().submit(Crashes::askLibrary, "exit").outcome()));
         case "own-exit" -> IO.println(Stages.join(client.engine().submit(Crashes::exitOnOwnThread, 5).outcome()));
         case "dataset" -> dataset(client.engine(), words[1]);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Programs that isolate nothing lose workers of {@code up}, to their own inputs or to a kill. The
@@ -77,16 +77,6 @@ final class CrashingInputsIT {
     up.awaitOutput("status", "3 of 3 workers");
   }
 
-  private boolean hasChildCrashed(UpProcess up) throws IOException {
-    for (NodeStatus node : up.nodes()) {
-      Path log = directory.resolve("logs").resolve(node.name() + ".log");
-      if (Files.readString(log).contains("has failed in child JVM")) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   private static void assertNamed(List<String> lines, List<Integer> bad) {
     for (int input : bad) {
       assertThat(lines)
@@ -109,34 +99,72 @@ final class CrashingInputsIT {
     }
   }
 
-  /** The source holds the inputs before a bad one back until the last dead worker has returned. */
+  /** The source holds the inputs before the second bad one back until the worker has returned. */
   @ParameterizedTest
-  @CsvSource({"at-least-once, 1", "at-most-once, 2"})
-  void crashingInputsFarApartFailNoWriteOfANeighbour(String delivery, int deaths)
-      throws IOException {
+  @ValueSource(strings = {"at-least-once", "at-most-once"})
+  void crashingInputsFarApartFailNoWriteOfANeighbour(String delivery) throws IOException {
     List<Integer> bad = List.of(10, 80, 150, 220, 290);
-    for (int death = 1; death <= deaths; death++) {
-      Files.createFile(directory.resolve("hold-" + (bad.get(death) - 10)));
-    }
+    Files.createFile(directory.resolve("hold-70"));
     try (var up = startWithStores();
         var programs = new SubmittedPrograms(directory)) {
       JavaProcess neighbour = start(programs, "write", List.of());
       neighbour.awaitLine("writing"::equals, "the first writes", UpProcess.TIMEOUT);
       JavaProcess job = start(programs, delivery, bad);
-      for (int death = 1; death <= deaths; death++) {
-        awaitRecovery(up, death);
-        Awaitility.await().atMost(UpProcess.TIMEOUT).until(() -> deaths > 1 || hasChildCrashed(up));
-        Files.createFile(directory.resolve("go-" + (bad.get(death) - 10)));
-      }
+      awaitRecovery(up, 1);
+      Files.createFile(directory.resolve("go-70"));
       List<String> lines = linesAtEnd(job);
       Files.createFile(directory.resolve("end"));
 
       assertThat(linesAtEnd(neighbour))
           .anyMatch(line -> line.matches("written: [1-9]\\d*, failed: 0 .*"));
       // An at-most-once input that has ended a worker has an unknown outcome.
-      assertNamed(lines, deaths == 1 ? bad : bad.subList(deaths, bad.size()));
+      assertNamed(lines, delivery.equals("at-least-once") ? bad : bad.subList(1, bad.size()));
       assertThat(lines).doesNotContain("wrong");
-      assertThat(countRestarts(up)).isEqualTo(deaths);
+      assertThat(countRestarts(up)).isOne();
+    }
+  }
+
+  private static void assertOnlyInputFailed(List<String> lines, int input) {
+    assertThat(lines).filteredOn("right"::equals).hasSize(19);
+    assertThat(lines)
+        .anyMatch(
+            line -> line.matches(input + ": .*the child JVM .*input at index " + input + "\\D*"));
+  }
+
+  @Test
+  void abortInNativeCodeEndsOneWorkerEvenIfItsReportIsStuck() throws IOException {
+    try (var up = new UpProcess(directory, 3, TWO_THREADS);
+        var programs = new SubmittedPrograms(directory)) {
+      assertOnlyInputFailed(linesAtEnd(start(programs, "abort", List.of(12))), 12);
+      awaitRecovery(up, 1);
+      assertThat(countRestarts(up)).isOne();
+
+      assertOnlyInputFailed(linesAtEnd(start(programs, "double-free", List.of(12))), 12);
+      awaitRecovery(up, 2);
+      assertThat(countRestarts(up)).isEqualTo(2);
+      for (NodeStatus node : up.nodes()) {
+        assertThat(directory.resolve("logs").resolve(node.name() + ".log"))
+            .content()
+            .as("the JVM's own timeout of the report")
+            .doesNotContain("timer expired");
+      }
+    }
+  }
+
+  @Test
+  void inputThatTheKernelKillsEndsTwoWorkersAndLosesNoConfirmedWrite() throws IOException {
+    try (var up = startWithStores();
+        var programs = new SubmittedPrograms(directory)) {
+      JavaProcess neighbour = start(programs, "audit", List.of());
+      neighbour.awaitLine("writing"::equals, "the first writes", UpProcess.TIMEOUT);
+      List<String> lines = linesAtEnd(start(programs, "sigkill", List.of(12)));
+      awaitRecovery(up, 2);
+      Files.createFile(directory.resolve("end"));
+
+      assertThat(linesAtEnd(neighbour))
+          .anyMatch(line -> line.matches("confirmed: [1-9]\\d*, lost: \\[]"));
+      assertOnlyInputFailed(lines, 12);
+      assertThat(countRestarts(up)).isEqualTo(2);
     }
   }
 
@@ -155,11 +183,10 @@ final class CrashingInputsIT {
   }
 
   @Test
-  void correctProgramsSurviveAKillAndOnlyTheirLostInputsRunInChildren() throws IOException {
+  void correctProgramsSurviveAKillWithoutChildren() throws IOException {
     try (var up = new UpProcess(directory, 3, TWO_THREADS, "--lib", copy("Library.java"))) {
       assertThat(runWithKill(up, "per-worker"))
-          .anyMatch(
-              line -> line.matches("per-worker: .again in child, (again in worker, )?in worker."));
+          .contains("per-worker: [again in worker, in worker]");
       assertThat(runWithKill(up, "object")).contains("object: [again in worker, in worker]");
       assertThat(runWithKill(up, "dataset")).contains("dataset: [0=1498500, 1=1499500, 2=1500500]");
       assertThat(runWithKill(up, "once")).contains("once: [Unknown, in worker]");
@@ -181,26 +208,40 @@ final class CrashingInputsIT {
   }
 
   @Test
-  void workerRepeatsALostInputIfNoChildFitsIntoMemory() throws IOException {
-    try (var up = new UpProcess(directory, 3, TWO_THREADS + "isolation.heap = '65536 GiB'")) {
-      assertThat(runWithKill(up, "plain")).contains("plain: [again in worker, in worker]");
+  void inputsThatNeedAnObjectOfTheWorkerCompleteBesideACrash() throws IOException {
+    Files.createFile(directory.resolve("killed"));
+    try (var _ = new UpProcess(directory, 3, TWO_THREADS, "--lib", copy("Library.java"));
+        var programs = new SubmittedPrograms(directory)) {
+      assertThat(linesAtEnd(start(programs, "object-crash", List.of())))
+          .contains("object-crash: [again in worker, in worker]");
     }
   }
 
   @Test
-  void taskWhoseLibraryExitsOnItsOwnThreadEndsAtMostThreeWorkers() throws IOException {
+  void crashingInputFailsAfterTwoWorkersIfNoChildFitsIntoMemory() throws IOException {
+    try (var up = new UpProcess(directory, 3, TWO_THREADS + "isolation.heap = '65536 GiB'");
+        var programs = new SubmittedPrograms(directory)) {
+      assertThat(linesAtEnd(start(programs, "abort", List.of(12))))
+          .anyMatch(line -> line.startsWith("12: ") && line.contains("2 nodes died"));
+      awaitRecovery(up, 2);
+      assertThat(countRestarts(up)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void taskWhoseLibraryExitsOnItsOwnThreadEndsTwoWorkers() throws IOException {
     try (var up = new UpProcess(directory, 3, TWO_THREADS, "--lib", copy("Library.java"));
         var programs = new SubmittedPrograms(directory)) {
       assertThat(linesAtEnd(start(programs, "own-exit", List.of())))
           .anyMatch(line -> line.contains("the child JVM has exited with status 5"));
-      awaitRecovery(up, 1);
-      assertThat(countRestarts(up)).isOne();
+      awaitRecovery(up, 2);
+      assertThat(countRestarts(up)).isEqualTo(2);
 
       // No child can run a task that needs the plugin's object.
       assertThat(linesAtEnd(start(programs, "exit", List.of())))
           .anyMatch(line -> line.contains("has called System.exit"));
-      awaitRecovery(up, 2);
-      assertThat(countRestarts(up)).isLessThanOrEqualTo(1 + 3);
+      awaitRecovery(up, 4);
+      assertThat(countRestarts(up)).isEqualTo(4);
     }
   }
 }

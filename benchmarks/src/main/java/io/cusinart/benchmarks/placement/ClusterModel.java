@@ -66,6 +66,9 @@ final class ClusterModel {
   /** True if the programs ship their code to workers that have child JVMs. */
   boolean hasChildren;
 
+  /** False if an input ends a worker without a crash report, so that the worker cannot name it. */
+  boolean reportsCrashes = true;
+
   private final Map<Integer, ModelWorker> members = new TreeMap<>();
   private final Map<Integer, SubmitterNode> clients = new HashMap<>();
   private final Map<TaskId, InputRun> inputs = new HashMap<>();

@@ -166,13 +166,20 @@ final class ModelAttempt implements PoolRules.Task {
         Math.max(nanos, MIN_RUN_NANOS) + waitNanos,
         () -> {
           if (isRunning() && end == JobPlan.End.CRASHES && !inChild) {
-            worker.cluster.crash(worker);
+            crashWorker();
           } else if (isRunning()) {
             addResult(end);
             continueBatch();
             worker.startTasks();
           }
         });
+  }
+
+  private void crashWorker() {
+    if (worker.cluster.hasChildren && worker.cluster.reportsCrashes) {
+      link.reply(new Reply.Reported(task.key(), 0, FailureKind.CRASH_NOTE));
+    }
+    worker.cluster.crash(worker);
   }
 
   private void addResult(JobPlan.End end) {

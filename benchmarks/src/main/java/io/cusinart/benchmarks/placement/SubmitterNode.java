@@ -82,6 +82,9 @@ final class SubmitterNode {
         worker -> links.computeIfAbsent(worker.incarnation, _ -> new ModelLink(this, worker)));
     links.values().removeIf(link -> link.worker.state == NodeState.DOWN);
     tasks.updateRoutes(new Routes(Map.copyOf(links)));
+    if (cluster.hasChildren) {
+      views.recordChildJvms();
+    }
     ClusterViewBuilder.Changes changes =
         views.updateNodes(members.stream().map(this::describe).toList());
     changes.gone().forEach(tasks::workerDied);

@@ -47,9 +47,10 @@ final class CrashSimulationTest {
         .toList();
   }
 
-  private static ClusterModel runJob(int workers, long seed, int badInputs) {
+  private static ClusterModel runJob(int workers, long seed, int badInputs, boolean reported) {
     var random = new SplittableRandom(seed);
     ClusterModel cluster = newCluster(workers, seed);
+    cluster.reportsCrashes = reported;
     boolean batched = random.nextBoolean();
     int count = (2 * workers + 20) * (batched ? 4 : 1);
     long maxNanos = batched ? MILLI / 4 : (random.nextBoolean() ? 300 : 8_000) * MILLI;
@@ -82,7 +83,9 @@ final class CrashSimulationTest {
         .as("seed %d", seed)
         .isEmpty();
     int bad = (int) cluster.allInputs().filter(input -> !input.isCompleted()).count();
-    assertThat(cluster.crashes).as("seed %d", seed).hasSizeLessThanOrEqualTo(bad);
+    assertThat(cluster.crashes)
+        .as("seed %d", seed)
+        .hasSizeLessThanOrEqualTo(cluster.reportsCrashes ? bad : 2 * bad);
     assertThat(cluster.submitters.getFirst().tasks.tasksOut()).isZero();
   }
 
@@ -96,7 +99,15 @@ final class CrashSimulationTest {
   @ValueSource(ints = {1, 2, 3, 5, 100})
   void oneBadInputFailsAloneAndEndsOneWorker(int workers) {
     for (long seed : seeds(workers)) {
-      assertThat(runJob(workers, seed, 1).crashes).as("seed %d", seed).hasSize(1);
+      assertThat(runJob(workers, seed, 1, true).crashes).as("seed %d", seed).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 5})
+  void oneBadInputThatLeavesNoReportFailsAloneAndEndsTwoWorkers(int workers) {
+    for (long seed : seeds(workers)) {
+      assertThat(runJob(workers, seed, 1, false).crashes).as("seed %d", seed).hasSize(2);
     }
   }
 
@@ -105,7 +116,7 @@ final class CrashSimulationTest {
   @Tag("slow")
   void severalBadInputsFailNoOther(int workers) {
     for (long seed : seeds(workers)) {
-      var _ = runJob(workers, seed, 5);
+      var _ = runJob(workers, seed, 5, true);
     }
   }
 
@@ -121,11 +132,11 @@ final class CrashSimulationTest {
   }
 
   @Test
-  void badInputsFarApartEndOneWorkerOrTwoIfTheyCannotBeRepeated() {
+  void badInputsFarApartEndOneWorker() {
     for (long seed : seeds(3)) {
       int[] bad = {10, 80, 150, 220, 290};
       assertThat(countDeaths(Delivery.atLeastOnce(3), seed, bad)).as("seed %d", seed).isOne();
-      assertThat(countDeaths(Delivery.atMostOnce(), seed, bad)).as("seed %d", seed).isEqualTo(2);
+      assertThat(countDeaths(Delivery.atMostOnce(), seed, bad)).as("seed %d", seed).isOne();
     }
   }
 }

@@ -322,6 +322,7 @@ final class ChildJvm {
     run.attempt.onStarted(
         new ChildJvms.Place(
             pid(),
+            heapBytes,
             () -> framesOf(key),
             timedOut -> {
               var _ = link.send(new Request.Locate(key, timedOut));

@@ -1,8 +1,10 @@
 package io.cusinart.childjvms.isolation;
 
 import com.typesafe.config.Config;
+import io.cusinart.childjvms.crashes.CrashWatch;
 import io.cusinart.core.admin.WorkerListCommand;
 import io.cusinart.core.execution.isolation.ChildJvms;
+import io.cusinart.core.node.programs.WorkerSupport;
 import io.cusinart.core.operator.debug.ChildRecorders;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
@@ -13,6 +15,7 @@ import io.cusinart.core.services.RecordCodec;
 import io.cusinart.core.settings.NodeSettings;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -40,7 +43,13 @@ public final class ChildJvmPlugin implements NodePlugin {
   }
 
   @Override
+  public Set<Class<?>> provides() {
+    return Set.of(ChildJvms.class);
+  }
+
+  @Override
   public void start(KernelServices node) {
+    CrashWatch.start(node.service(WorkerSupport.class)::attempts);
     var commands = new ChildCommandLine(worker, node, loader);
     var client = new CompletableFuture<PeerClient<ChildReport, ChildReport>>();
     var roomRequest = new ChildReport(worker.name().value(), List.of());

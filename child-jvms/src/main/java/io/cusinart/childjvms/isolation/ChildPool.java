@@ -135,7 +135,7 @@ final class ChildPool implements ChildJvms {
           if (taken.isPresent() || (children.isEmpty() && System.nanoTime() - roomDeadline >= 0)) {
             return taken;
           }
-          run.attempt.checkWait(children.stream().anyMatch(ChildJvm::isChanging));
+          run.attempt.checkWait();
           blocksNestedTasks = mayBlockNestedTasks();
           if (released || !blocksNestedTasks) {
             wait(POLL_INTERVAL.toMillis());

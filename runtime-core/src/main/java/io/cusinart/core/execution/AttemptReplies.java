@@ -36,9 +36,7 @@ final class AttemptReplies {
     this.sender = sender;
   }
 
-  /**
-   * Tells the submitter that the attempt has started, and waits until that has left the process.
-   */
+  /** Sends a report that must survive this JVM, and waits until it has left the process. */
   void reportStart(Reply.Reported report) {
     sender.tellAndFlush(report);
   }

@@ -32,6 +32,9 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   private static final String NO_CHILDREN =
       "Isolated tasks run in the JVM of their worker, because only the workers of the cusinart command have child JVMs";
 
+  private static final String CHILD_REQUIRED =
+      "two workers have died with the task, and no child JVM can run it here";
+
   private final TaskAttempt attempt;
   private final Request.RunTask task;
   private final TaskScope scope;
@@ -77,8 +80,8 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   }
 
   @Override
-  public void checkWait(boolean changing) {
-    if (suspect != null && !suspect.mayWait(changing, System.nanoTime())) {
+  public void checkWait() {
+    if (suspect != null && !suspect.mayWait(System.nanoTime())) {
       throw new RuntimeFailure.Invalid("no child JVM is free");
     }
   }
@@ -90,7 +93,7 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   void onMissingService() {
     if (inChild && suspect != null && suspect.isRepeatable()) {
       var _ = attempt.abandon();
-      throw new LinkageError("the task needs an object of its worker, and starts again there");
+      throw new LinkageError("the task needs an object of its worker, and is given up here");
     }
   }
 
@@ -145,9 +148,13 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   /** Returns the last reply of the attempt; empty if this JVM must run all of it. */
   Optional<Reply> run() {
     Optional<Reply> last = runInChildren();
-    if (last.isEmpty() && suspect != null) {
-      reportStartInWorker();
+    if (last.isPresent() || suspect == null || inChild) {
+      return last;
     }
+    if (!suspect.allowsWorker()) {
+      return Optional.of(attempt.body().refused(Outcome.Reason.NO_ELIGIBLE_NODE, CHILD_REQUIRED));
+    }
+    reportStartInWorker();
     return last;
   }
 
@@ -188,8 +195,7 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
     delegated = true;
     Reply last =
         elements == null
-            ? conclude(
-                children, attempt, task.input(), runInChild(children, attempt, task.input(), null))
+            ? conclude(attempt, task.input(), runInChild(children, attempt, task.input(), null))
             : new IsolatedBatch(attempt, this, children, elements).run();
     return Optional.of(addWrites(last));
   }
@@ -246,17 +252,19 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   }
 
   /**
-   * Runs an input again if its policy asks for that after a child's reply. Returns its final reply,
-   * with the key and the durations of this attempt.
+   * Runs an input in this JVM if no child has started it and its policy allows that. Returns its
+   * final reply, with the key and the durations of this attempt.
    */
-  Reply conclude(ChildJvms children, TaskContext context, Payload input, Reply first) {
+  Reply conclude(TaskContext context, Payload input, Reply reply) {
     AttemptKey key = task.key();
-    Reply reply = first;
-    if (suspect != null && suspect.needsLargerHeap(reply)) {
-      reply = runInChild(children, context, input, null, SuspectPolicy.memoryOfWorker());
-    }
-    if (suspect != null && suspect.needsWorker(reply) && !attempt.cancelled()) {
-      return runInWorker(context, input);
+    if (suspect != null && !attempt.cancelled()) {
+      if (suspect.runsInWorkerAfter(reply)) {
+        return runInWorker(context, input);
+      }
+      if (suspect.needsAttemptInWorker(reply, hasSmallerHeap())) {
+        attempt.tell(new Reply.Reported(key, 0, FailureKind.WORKER_NOTE));
+        return new Reply.GivenUp(key, true);
+      }
     }
     return switch (reply) {
       case Reply.Completed(_, Payload result, _, _, boolean reused) ->
@@ -273,22 +281,20 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
       // The inputs that the child could not read from this worker are not lost.
       case Reply.Recalled _ ->
           attempt.body().refused(Outcome.Reason.QUEUE_FULL, "its child JVM cannot read the inputs");
+      case Reply.GivenUp(_, boolean started) -> new Reply.GivenUp(key, started);
       default -> reply;
     };
+  }
+
+  private boolean hasSmallerHeap() {
+    return place()
+        .filter(child -> child.heapBytes() < Runtime.getRuntime().maxMemory())
+        .isPresent();
   }
 
   /** Runs an input and the slice that follows it, if any. Returns the last reply of the child. */
   Reply runInChild(
       ChildJvms children, TaskContext context, Payload input, ChildJvms.@Nullable Slice slice) {
-    return runInChild(children, context, input, slice, task.memoryBytes());
-  }
-
-  private Reply runInChild(
-      ChildJvms children,
-      TaskContext context,
-      Payload input,
-      ChildJvms.@Nullable Slice slice,
-      long memory) {
     if (suspect != null) {
       suspect.startWait(remainingNanos(), System.nanoTime());
     }
@@ -297,8 +303,7 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
       reply =
           attempt.cancelled()
               ? new Reply.GivenUp(task.key(), false)
-              : recordReply(
-                  children.run(requestOf(context.id(), input, memory), context, this, slice));
+              : recordReply(children.run(requestOf(context.id(), input), context, this, slice));
     } catch (RuntimeFailure | CancellationException failed) {
       reply = notStarted(failed);
     }
@@ -326,8 +331,9 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   }
 
   /** The request of a suspected task still declares its memory, which the child gets as heap. */
-  private Request.RunTask requestOf(TaskId id, Payload input, long memory) {
+  private Request.RunTask requestOf(TaskId id, Payload input) {
     Origin origin = task.originOrNone();
+    long memory = task.memoryBytes();
     return new Request.RunTask(
         new AttemptKey(id, task.key().number(), task.key().incarnation()),
         remainingNanos(),

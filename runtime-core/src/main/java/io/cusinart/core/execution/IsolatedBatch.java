@@ -57,9 +57,9 @@ final class IsolatedBatch implements ChildJvms.Slice {
       Reply reply = runSlice();
       if (!(reply instanceof Reply.Finished) && startElement()) {
         if (!(reply instanceof Reply.Completed)) {
-          sendResults(); // The element may run again, and even end this worker.
+          sendResults(); // The element may run in this worker, and even end it.
         }
-        reply = isolated.conclude(children, element, inputs.get(position), reply);
+        reply = isolated.conclude(element, inputs.get(position), reply);
         Reply.Results outcome = outcomeOf(reply);
         if (outcome == null) {
           sendResults();

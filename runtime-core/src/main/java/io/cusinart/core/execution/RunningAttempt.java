@@ -3,15 +3,17 @@ package io.cusinart.core.execution;
 import io.cusinart.api.NamedComputation;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.execution.isolation.ChildJvms;
+import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.protocol.context.JobInput;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.submission.placement.FailureKind;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
-/** A read-only view of an attempt that waits or runs on this worker, for debugging. Thread-safe. */
+/** A view of an attempt that waits or runs on this worker, for diagnosis. Thread-safe. */
 public final class RunningAttempt {
   /**
    * A task, or an element of a batch, that has failed or timed out.
@@ -71,6 +73,14 @@ public final class RunningAttempt {
   /** Returns the thread of the body; empty if the attempt waits in the queue. */
   public Optional<Thread> thread() {
     return Optional.ofNullable(attempt.thread());
+  }
+
+  /**
+   * Tells the submitter that the thread of the attempt is crashing this JVM. Blocks briefly, until
+   * that has left the process.
+   */
+  public void reportCrash() {
+    attempt.replies.reportStart(new Reply.Reported(request().key(), 0, FailureKind.CRASH_NOTE));
   }
 
   /** Returns the child JVM that runs the attempt, if one does. */

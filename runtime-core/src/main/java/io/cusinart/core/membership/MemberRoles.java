@@ -26,6 +26,9 @@ public final class MemberRoles {
   /** Role of workers that load the builds of clients, and accept their ordinary classes. */
   public static final String SHIPPING = "cusinart-shipping";
 
+  /** Role of workers that can run tasks in child JVMs. */
+  public static final String CHILD_JVMS = "cusinart-child-jvms";
+
   /** Role of workers that grant leases to thin clients, which needs channels. */
   public static final String LEASES = "cusinart-leases";
 

@@ -1,6 +1,7 @@
 package io.cusinart.core.node;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.api.Stages;
 import io.cusinart.core.admin.LossNotice;
 import io.cusinart.core.code.BuildLoader;
@@ -9,9 +10,11 @@ import io.cusinart.core.code.ClassPath;
 import io.cusinart.core.code.CodeSettings;
 import io.cusinart.core.engine.Submitters;
 import io.cusinart.core.execution.TaskScopes;
+import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.internal.names.NameHost;
 import io.cusinart.core.internal.spawned.ActorHost;
 import io.cusinart.core.joining.client.ConnectBackService;
+import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.node.memory.NodeMemory;
 import io.cusinart.core.node.programs.ClientSupport;
 import io.cusinart.core.node.programs.WorkerSupport;
@@ -30,6 +33,7 @@ import io.cusinart.core.settings.ProgramClassLoader;
 import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.core.shared.SharedValues;
 import io.cusinart.core.transport.security.PeerIdentity;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -37,11 +41,14 @@ import java.util.function.Supplier;
 
 /** The objects that run the code of programs on a node, through all its incarnations. */
 final class ProgramServices {
+  private static final String ROLES = "pekko.cluster.roles";
+
   private final ClassLoader loader;
   private final UserObjectCodec codec;
   private final Submitters submitters;
   private final ClassPath classPath;
   private final boolean shipping;
+  private final boolean childJvms;
   private final CompletableFuture<TaskScopes> scopes = new CompletableFuture<>();
 
   ProgramServices(
@@ -62,6 +69,8 @@ final class ProgramServices {
     submitters.addProgramHeaders(TimedRun.headersOf(config));
     this.classPath = ClassPath.of(ProgramClassLoader.of(loader), settings.host());
     this.shipping = settings.worker() && CodeSettings.from(config).shipping();
+    this.childJvms =
+        options.plugins().stream().anyMatch(each -> each.provides().contains(ChildJvms.class));
     // With TLS, only the role deploy may ship code, but this codec reads the bytes of all members.
     if (shipping && !tls) {
       codec.allowBuildClassesWhen(() -> true);
@@ -70,7 +79,14 @@ final class ProgramServices {
 
   /** Adds the member roles of these services to the configuration of an actor system. */
   Config withRoles(Config config) {
-    return shipping ? ShippingRole.addTo(config) : config;
+    var roles = new ArrayList<>(config.getStringList(ROLES));
+    if (shipping) {
+      roles.add(MemberRoles.SHIPPING);
+    }
+    if (childJvms) {
+      roles.add(MemberRoles.CHILD_JVMS);
+    }
+    return config.withValue(ROLES, ConfigValueFactory.fromIterable(roles));
   }
 
   /** Returns whether this is a worker that loads the builds of clients. */

@@ -1,18 +1,13 @@
 package io.cusinart.core.node;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeManager;
-import java.util.ArrayList;
 
 /**
  * The member role {@link MemberRoles#SHIPPING}, which tells a client that it may exchange the
  * ordinary classes of its build with the cluster. Thread-safe.
  */
 final class ShippingRole {
-  private static final String ROLES = "pekko.cluster.roles";
-
   private final NodeManager nodes;
   private volatile boolean seen;
 
@@ -20,13 +15,6 @@ final class ShippingRole {
   ShippingRole(NodeManager nodes) {
     this.nodes = nodes;
     var _ = nodes.onChange(_ -> seen = seen || nodes.anyHasRole(MemberRoles.SHIPPING));
-  }
-
-  /** Returns the configuration of an actor system whose member has the role. */
-  static Config addTo(Config config) {
-    var roles = new ArrayList<>(config.getStringList(ROLES));
-    roles.add(MemberRoles.SHIPPING);
-    return config.withValue(ROLES, ConfigValueFactory.fromIterable(roles));
   }
 
   /**

@@ -136,10 +136,10 @@ final class AttemptPlacer {
   }
 
   /** Returns the origin of an attempt, with the writes that its worker must see. */
-  @Nullable Origin originFor(PendingTask entry, int attempt, Decision.Chosen chosen) {
+  @Nullable Origin originFor(PendingTask entry, Decision.Chosen chosen) {
     Origin origin =
         Origin.withWrites(entry.originFor(chosen.node()), session.tokenFor(entry.group));
-    return crashes.mark(entry, attempt, origin);
+    return crashes.mark(entry, origin);
   }
 
   Routes routes() {

@@ -315,6 +315,7 @@ final class AttemptResultHandler {
   void progressReported(AttemptKey key, double fraction, String note, NodeId node) {
     PendingTask entry = entries.get(key.task());
     if (entry != null) {
+      crashes.noteReported(entry, key.incarnation(), note);
       entry.recordProgress(key, fraction, note, node);
     }
   }

@@ -62,6 +62,7 @@ public final class ClusterViewBuilder {
   private final Set<Long> retiring = ConcurrentHashMap.newKeySet();
   private volatile Snapshot snapshot = new Snapshot(ClusterView.EMPTY, Map.of());
   private volatile Set<Long> interrupted = Set.of();
+  private volatile boolean childJvms;
   private Optional<NodeId> selfAsWorker = Optional.empty();
   private int unpublishedReports;
 
@@ -132,6 +133,16 @@ public final class ClusterViewBuilder {
   /** Returns the workers whose tasks wait for a new connection. Thread-safe. */
   Set<Long> interrupted() {
     return interrupted;
+  }
+
+  /** Records that a worker has child JVMs. That stays true while all workers restart. */
+  public void recordChildJvms() {
+    childJvms = true;
+  }
+
+  /** Returns whether any worker has had child JVMs. Thread-safe. */
+  boolean hasChildJvms() {
+    return childJvms;
   }
 
   /** Records a load report, unless its node is no member. */

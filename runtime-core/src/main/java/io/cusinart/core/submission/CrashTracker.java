@@ -10,11 +10,11 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.context.IsolationHeaders;
 import io.cusinart.core.protocol.context.IsolationHeaders.Suspected;
-import io.cusinart.core.submission.placement.CrashEvidence;
 import io.cusinart.core.submission.placement.FailureKind;
 import io.cusinart.core.submission.placement.FailureStreaks;
 import io.cusinart.core.submission.placement.SubmitterEnvironment;
 import io.cusinart.core.submission.scheduling.NodeView;
+import io.cusinart.core.submission.task.PoisonTaskGuard;
 import io.cusinart.core.submission.task.TaskOutcome;
 import java.util.HashSet;
 import java.util.List;
@@ -26,48 +26,59 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which attempts a worker should run in a child JVM: those of a task that was lost with a
- * worker, and all of a job or computation against which there is {@link CrashEvidence}.
- * Thread-safe. Methods that take a task need its lock.
+ * Decides which attempts run in a child JVM: all of a job or computation that <i>crashes</i>. The
+ * death of one worker is no evidence of that, because most deaths are kills and lost machines. The
+ * evidence is a worker that has named a task while it crashed, or two workers that have died with
+ * the same task. Thread-safe. Methods that take a task need its lock.
  */
 final class CrashTracker {
   /** A job keeps its evidence until it ends, and a computation for this long after the latest. */
   private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  private record Remembered(CrashEvidence evidence, long nanos) {}
-
-  private final Map<String, Remembered> computations = new ConcurrentHashMap<>();
+  private final Map<String, Long> crashNanosByComputation = new ConcurrentHashMap<>();
   private final Map<NodeId, Long> deathNanos = new ConcurrentHashMap<>();
+  private final ClusterViewBuilder views;
   private final FailureStreaks streaks;
   private final TaskWarnings warnings;
 
   CrashTracker(ClusterViewBuilder views, FailureStreaks streaks, SubmitterEnvironment environment) {
+    this.views = views;
     this.streaks = streaks;
     this.warnings = new TaskWarnings(views, environment);
   }
 
   /** Keeps what the previous incarnation of this submitter has learned. */
   void continueAfter(CrashTracker previous) {
-    computations.putAll(previous.computations);
+    crashNanosByComputation.putAll(previous.crashNanosByComputation);
   }
 
   /** Returns the origin of the task's next attempt, with a mark if that belongs in a child JVM. */
-  @Nullable Origin mark(PendingTask entry, int attempt, @Nullable Origin origin) {
-    boolean repeatable = entry.machine.isRepeatable();
-    boolean crashing = isCrashing(entry);
-    entry.machine.blame().recordLossIf(attempt > 1 && entry.machine.mayHaveKilledNode());
-    boolean suspected = crashing || (repeatable && entry.machine.blame().wasLost());
-    // A broadcast is meant for the workers themselves.
-    if (!suspected || entry.immediate) {
+  @Nullable Origin mark(PendingTask entry, @Nullable Origin origin) {
+    Suspected reason = reasonOf(entry);
+    if (reason == null || !mayChooseJvm(entry)) {
       return origin;
     }
-    if (crashing) {
-      warnings.movesToChildren(entry.task);
-    }
-    Suspected reason = !repeatable ? Suspected.ONCE : crashing ? Suspected.ALL : Suspected.LOST;
+    warnings.movesToChildren(entry.task);
+    entry.sentAsSuspect = true;
     Origin base = requireNonNullElse(origin, Origin.NONE);
-    entry.sentAsSuspect = IsolationHeaders.maySuspect(base.headers());
-    return entry.sentAsSuspect ? base.withHeaders(reason.addTo(base.headers())) : origin;
+    return base.withHeaders(reason.addTo(base.headers()));
+  }
+
+  private @Nullable Suspected reasonOf(PendingTask entry) {
+    PoisonTaskGuard blame = entry.machine.blame();
+    if (blame.needsChildJvm()) {
+      return Suspected.REQUIRED;
+    }
+    if (!isCrashing(entry) || blame.needsWorker()) {
+      return null;
+    }
+    return entry.machine.isRepeatable() ? Suspected.ALL : Suspected.ONCE;
+  }
+
+  /** A broadcast is meant for the workers themselves. */
+  private static boolean mayChooseJvm(PendingTask entry) {
+    Origin origin = requireNonNullElse(entry.task.origin(), Origin.NONE);
+    return !entry.immediate && IsolationHeaders.maySuspect(origin.headers());
   }
 
   /**
@@ -94,37 +105,37 @@ final class CrashTracker {
   }
 
   private boolean isCrashing(PendingTask entry) {
-    if (entry.group != null && entry.group.crashes.isSufficient()) {
-      return true;
+    return (entry.group != null && entry.group.crashes)
+        || (!crashNanosByComputation.isEmpty()
+            && crashNanosByComputation.containsKey(entry.task.name()));
+  }
+
+  /** Handles the note of a progress report, by which a worker may announce its own end. */
+  void noteReported(PendingTask entry, long incarnation, String note) {
+    if (note.equals(FailureKind.CRASH_NOTE)) {
+      recordCrash(entry);
+    } else if (note.equals(FailureKind.EXIT_NOTE)) {
+      // Any thread may have called System.exit, so all running tasks get this note.
+      synchronized (entry) {
+        recordDeath(entry, incarnation);
+      }
     }
-    Remembered known = computations.isEmpty() ? null : computations.get(entry.task.name());
-    return known != null && known.evidence().isSufficient();
-  }
-
-  private CrashEvidence evidenceOfComputation(PendingTask entry) {
-    long now = streaks.nowNanos();
-    return computations
-        .merge(
-            entry.task.name(),
-            new Remembered(new CrashEvidence(), now),
-            (earlier, _) -> new Remembered(earlier.evidence(), now))
-        .evidence();
-  }
-
-  /** Deaths count for each job, so that two jobs may each lose a worker to a kill. */
-  private CrashEvidence evidenceOf(PendingTask entry) {
-    TaskGroup job = entry.group;
-    return job != null && job.isMap() ? job.crashes : evidenceOfComputation(entry);
   }
 
   /** Records the end of a worker's process, before that node is suspected or gone. */
   void workerDied(PendingTask entry, long incarnation) {
     if (entry.machine.workerDied(incarnation)) {
-      entry.machine.blame().recordLossIf(true);
-      evidenceOf(entry).recordLoss(incarnation, entry.id);
+      recordDeath(entry, incarnation);
       entry.machine.outstanding().stream()
           .filter(each -> each.incarnation() == incarnation)
           .forEach(each -> deathNanos.put(each.node(), streaks.nowNanos()));
+    }
+  }
+
+  private void recordDeath(PendingTask entry, long incarnation) {
+    entry.machine.blame().recordDeath(incarnation, views.hasChildJvms() && mayChooseJvm(entry));
+    if (entry.machine.blame().needsChildJvm()) {
+      recordCrash(entry);
     }
   }
 
@@ -146,22 +157,23 @@ final class CrashTracker {
   }
 
   private void recordCrash(PendingTask entry) {
-    evidenceOf(entry).recordCrash();
-    evidenceOfComputation(entry).recordCrash();
+    if (entry.group != null && entry.group.isMap()) {
+      entry.group.crashes = true;
+    }
+    crashNanosByComputation.put(entry.task.name(), streaks.nowNanos());
   }
 
+  /** A task that has provably filled the heap is given up after one death. */
   void taskEnded(PendingTask entry, TaskOutcome outcome) {
     if (outcome instanceof TaskOutcome.Failed(RuntimeFailure.NodesDied _)
         && entry.machine.mayHaveKilledNode()) {
       recordCrash(entry);
-    } else if (entry.machine.blame().wasLost() && !(outcome instanceof TaskOutcome.Unknown)) {
-      evidenceOf(entry).recordOutcome(entry.id);
     }
   }
 
   /** Forgets old deaths, and the computations without recent evidence. */
   void sweep(long nowNanos) {
-    computations.values().removeIf(each -> nowNanos - each.nanos() >= MEMORY_NANOS);
+    crashNanosByComputation.values().removeIf(each -> nowNanos - each >= MEMORY_NANOS);
     deathNanos.values().removeIf(each -> nowNanos - each >= MEMORY_NANOS);
   }
 }

@@ -267,11 +267,11 @@ public final class PendingTask {
     recalled = whole.recalled;
   }
 
-  /** Treats a task that was not submitted yet as lost if the one that it repeats was. */
+  /** Counts the workers that have died with an ended task against this one, which repeats it. */
   public void inheritLoss(PendingTask ended) {
     ended.parts().forEach(this::inheritLoss);
     synchronized (ended) {
-      machine.blame().recordLossIf(ended.machine.blame().wasLost());
+      machine.blame().inheritDeaths(ended.machine.blame());
     }
   }
 

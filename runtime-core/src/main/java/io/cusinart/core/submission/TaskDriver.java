@@ -369,7 +369,7 @@ final class TaskDriver {
     }
     Origin origin;
     try {
-      origin = placer.originFor(entry, attempt, chosen);
+      origin = placer.originFor(entry, chosen);
     } catch (RuntimeFailure.Invalid tooLarge) {
       applyEvent(entry, machine -> machine.inputFailed(tooLarge));
       return;

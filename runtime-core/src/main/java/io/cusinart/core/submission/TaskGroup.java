@@ -1,6 +1,5 @@
 package io.cusinart.core.submission;
 
-import io.cusinart.core.submission.placement.CrashEvidence;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,8 +32,8 @@ public final class TaskGroup {
   /** Number of results that workers have read from the result store. */
   final AtomicLong reused = new AtomicLong();
 
-  /** Stays empty unless the tasks have the same computation. */
-  final CrashEvidence crashes = new CrashEvidence();
+  /** True once an input of this job is known to end JVMs, so that the rest runs in child JVMs. */
+  volatile boolean crashes;
 
   private final Kind kind;
   private final AtomicLong receivedBytes = new AtomicLong();

@@ -88,7 +88,7 @@ final class TaskWarnings {
   void movesToChildren(EncodedTask task) {
     if (isFirst("crashes " + task.name())) {
       log.warn(
-          "The tasks of [{}] may have crashed two JVMs, so the next ones run in child JVMs on the workers that have them; {}",
+          "A task of [{}] has crashed a JVM or was lost with two workers, so the next ones run in child JVMs on the workers that have them; {}",
           nameOf(task),
           IsolatedComputation.ADVICE);
     }

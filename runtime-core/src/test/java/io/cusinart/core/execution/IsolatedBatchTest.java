@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.NodeId;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.protocol.Orders;
@@ -11,18 +12,22 @@ import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.protocol.context.IsolationHeaders;
+import io.cusinart.core.protocol.context.IsolationHeaders.Suspected;
 import io.cusinart.core.protocol.context.Propagators;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.BatchEncoder;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.submission.placement.FailureKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +45,7 @@ final class IsolatedBatchTest {
 
   private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
   private final BlockingQueue<Object> childEvents = new LinkedBlockingQueue<>();
+  private final AtomicBoolean refusing = new AtomicBoolean();
   private final AtomicInteger orders = new AtomicInteger();
   private final Queue<Long> reportedNanos = new ConcurrentLinkedQueue<>();
   private final Queue<RunningAttempt> running = new ConcurrentLinkedQueue<>();
@@ -52,6 +58,8 @@ final class IsolatedBatchTest {
       RUNS.add(input);
       return switch (input) {
         case "fail" -> throw new OutOfMemoryError("full");
+        case "throw" -> throw new IllegalStateException("thrown");
+        case "service" -> "" + task.service(Runnable.class);
         case "id" -> "" + task.id().sequence();
         case "large" -> "x".repeat(BatchEncoder.FULL_BYTES / 3);
         case "wait" -> {
@@ -74,6 +82,9 @@ final class IsolatedBatchTest {
     @Override
     public Reply run(
         Request.RunTask task, TaskContext context, Attempt attempt, @Nullable Slice slice) {
+      if (refusing.get()) {
+        throw new RuntimeFailure.Invalid("no memory for a child");
+      }
       orders.incrementAndGet();
       running.addAll(worker.attempts());
       child.handleRequest(
@@ -150,6 +161,15 @@ final class IsolatedBatchTest {
   }
 
   private Request.RunTask submit(List<String> inputs, List<Integer> indexes) {
+    return submit(inputs, indexes, IsolationHeaders.OF_PROGRAM);
+  }
+
+  private void submitSuspected(Suspected reason, String... inputs) {
+    var _ = submit(List.of(inputs), List.of(), reason.addTo(Map.of()));
+  }
+
+  private Request.RunTask submit(
+      List<String> inputs, List<Integer> indexes, Map<String, String> headers) {
     Request.RunTask plain = Orders.order(100).bundling(new Echo(), inputs);
     var batch =
         new Request.RunTask(
@@ -162,7 +182,7 @@ final class IsolatedBatchTest {
             plain.input(),
             new Request.Elements(inputs.size(), indexes),
             0,
-            Origin.NONE.withHeaders(IsolationHeaders.OF_PROGRAM));
+            Origin.NONE.withHeaders(headers));
     worker.handleRequest(batch, replies::add);
     return batch;
   }
@@ -191,6 +211,45 @@ final class IsolatedBatchTest {
         outcomes.add(values.isEmpty() ? flaws.next().message() : "" + values.value());
       }
     }
+  }
+
+  @Test
+  void suspectedInputThatThrowsInAChildIsNotRepeated() throws InterruptedException {
+    submitSuspected(Suspected.ALL, "a", "throw", "b");
+
+    assertThat(awaitOutcomes()).containsExactly("a", "thrown", "b");
+    assertThat(RUNS).containsExactly("a", "throw", "b");
+  }
+
+  @Test
+  void suspectedInputThatNeedsAnObjectOfTheWorkerEndsItsAttempt() throws InterruptedException {
+    submitSuspected(Suspected.ALL, "service", "b");
+
+    assertThat(replies.take())
+        .isInstanceOfSatisfying(
+            Reply.Reported.class,
+            report -> assertThat(report.note()).isEqualTo(FailureKind.WORKER_NOTE));
+    assertThat(replies.take()).isInstanceOf(Reply.GivenUp.class);
+    assertThat(RUNS).containsExactly("service");
+  }
+
+  @Test
+  void withoutAChildTheWorkerRunsAnInputUnlessTwoHaveDiedWithIt() throws InterruptedException {
+    refusing.set(true);
+    submitSuspected(Suspected.REQUIRED, "a", "b");
+    assertThat(replies.take()).isInstanceOf(Reply.Refused.class);
+    assertThat(RUNS).isEmpty();
+
+    submitSuspected(Suspected.ALL, "c", "d");
+    assertThat(awaitOutcomes()).containsExactly("c", "d");
+  }
+
+  @Test
+  void markOfThePreviousReleaseForALostTaskStartsNoChild() throws InterruptedException {
+    var _ = submit(List.of("a", "b"), List.of(), Map.of("cusinart.suspected", "LOST"));
+
+    assertThat(awaitOutcomes()).containsExactly("a", "b");
+    assertThat(orders).hasValue(0);
   }
 
   @Test

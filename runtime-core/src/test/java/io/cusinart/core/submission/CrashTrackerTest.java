@@ -8,10 +8,12 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
+import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.protocol.context.IsolationHeaders;
 import io.cusinart.core.protocol.context.IsolationHeaders.Suspected;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.placement.FailureKind;
@@ -24,6 +26,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The attempts that a submitter marks for child JVMs after workers have died. */
 final class CrashTrackerTest extends SubmitterFixture {
@@ -71,22 +75,48 @@ final class CrashTrackerTest extends SubmitterFixture {
     tasks.dispatchHeld();
   }
 
+  /** Loses a task with two workers that have child JVMs. */
+  private void loseTwoWorkers() {
+    views.recordChildJvms();
+    submit(1, Options.DEFAULT);
+    killWorkerOfLast();
+    reportForLast("");
+    killWorkerOfLast();
+  }
+
+  private void endLast(AttemptResult result) {
+    tasks.attemptEnded(sent().getLast(), result, new Reply.Timing(0, 0), Payload.EMPTY);
+    tasks.dispatchHeld();
+  }
+
+  private void assertFailedWithNodesDied() {
+    assertThat(outcomes)
+        .singleElement()
+        .isInstanceOfSatisfying(
+            TaskOutcome.Failed.class,
+            failed -> assertThat(failed.cause()).isInstanceOf(RuntimeFailure.NodesDied.class));
+  }
+
   @Test
-  void onlyTheLostTaskRunsInAChildAndItDoesNotWait() {
+  void lostTaskIsRepeatedAtOnceInAWorker() {
+    views.recordChildJvms();
     assertThat(markOfNew(Options.DEFAULT)).isNull();
     killWorkerOfLast();
 
     assertThat(sent()).hasSize(2);
-    assertThat(lastMark()).isEqualTo(Suspected.LOST);
+    assertThat(lastMark()).isNull();
     assertThat(markOfNew(Options.DEFAULT)).isNull();
   }
 
   @Test
-  void computationMovesToChildrenWhenALostTaskEndsOneAndReturnsAfterTenMinutes() {
+  void computationMovesToChildrenWhenAWorkerNamesItsTaskAndReturnsAfterTenMinutes() {
     submit(1, Options.DEFAULT.withDelivery(Delivery.atLeastOnce(2)));
+    reportForLast(FailureKind.CRASH_NOTE);
     killWorkerOfLast();
+    assertThat(lastMark()).isEqualTo(Suspected.ALL);
     crashChildOfLast();
     assertThat(outcomes).singleElement().isInstanceOf(TaskOutcome.Failed.class);
+    assertThat(markOfNew(ONCE)).isEqualTo(Suspected.ONCE);
     assertThat(markOfNew(Options.DEFAULT)).isEqualTo(Suspected.ALL);
 
     completeLast();
@@ -94,23 +124,76 @@ final class CrashTrackerTest extends SubmitterFixture {
     assertThat(markOfNew(Options.DEFAULT)).isNull();
   }
 
-  @Test
-  void killsWhoseTasksCompleteMoveNoComputation() {
-    for (int kill = 0; kill < 3; kill++) {
-      assertThat(markOfNew(Options.DEFAULT)).isNull();
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void workersThatDieWithDifferentTasksMoveNoComputation(boolean once) {
+    views.recordChildJvms();
+    for (int kill = 0; kill < 4; kill++) {
+      assertThat(markOfNew(once ? ONCE : Options.DEFAULT)).isNull();
       killWorkerOfLast();
-      completeLast();
     }
+
+    assertThat(requests(Request.RunTask.class))
+        .noneMatch(each -> IsolationHeaders.seeksChild(each.originOrNone().headers()));
   }
 
   @Test
-  void atMostOnceTasksMoveAtTheSecondDeath() {
-    submit(1, ONCE);
-    killWorkerOfLast();
-    assertThat(markOfNew(ONCE)).isNull();
-    killWorkerOfLast();
+  void secondDeathWithTheSameTaskMovesItAndItsComputationToChildren() {
+    loseTwoWorkers();
 
-    assertThat(markOfNew(ONCE)).isEqualTo(Suspected.ONCE);
+    assertThat(sent()).hasSize(3);
+    assertThat(lastMark()).isEqualTo(Suspected.REQUIRED);
+    completeLast();
+    assertThat(outcomes).singleElement().isInstanceOf(TaskOutcome.Completed.class);
+    assertThat(markOfNew(Options.DEFAULT)).isEqualTo(Suspected.ALL);
+  }
+
+  @Test
+  void secondCallOfExitWithTheSameTaskMovesItToAChild() {
+    views.recordChildJvms();
+    submit(1, Options.DEFAULT);
+    for (int exit = 0; exit < 2; exit++) {
+      assertThat(lastMark()).isNull();
+      reportForLast(FailureKind.EXIT_NOTE);
+      endLast(new AttemptResult.GivenUp(true));
+    }
+
+    assertThat(lastMark()).isEqualTo(Suspected.REQUIRED);
+  }
+
+  @Test
+  void taskThatWasLostTwiceFailsIfNoWorkerHasAChildForIt() {
+    loseTwoWorkers();
+    for (int worker = 0; worker < 3; worker++) {
+      assertThat(outcomes).isEmpty();
+      assertThat(lastMark()).isEqualTo(Suspected.REQUIRED);
+      endLast(new AttemptResult.Refused(Outcome.Reason.NO_ELIGIBLE_NODE, "", Duration.ZERO));
+    }
+
+    assertFailedWithNodesDied();
+  }
+
+  @Test
+  void taskThatWasLostTwiceWaitsForChildrenThatAreOnlyBusy() {
+    loseTwoWorkers();
+    for (int worker = 0; worker < 3; worker++) {
+      endLast(new AttemptResult.Refused(Outcome.Reason.QUEUE_FULL, "", Duration.ZERO));
+    }
+
+    assertThat(outcomes).isEmpty();
+  }
+
+  @Test
+  void taskThatNeedsItsWorkerGetsAFurtherAttemptThere() {
+    submit(1, Options.DEFAULT.withDelivery(Delivery.atLeastOnce(2)));
+    reportForLast(FailureKind.CRASH_NOTE);
+    killWorkerOfLast();
+    reportForLast(FailureKind.WORKER_NOTE);
+    endLast(new AttemptResult.GivenUp(true));
+
+    assertThat(sent()).hasSize(3);
+    assertThat(lastMark()).isNull();
+    assertThat(markOfNew(Options.DEFAULT)).isEqualTo(Suspected.ALL);
   }
 
   @Test
@@ -136,16 +219,13 @@ final class CrashTrackerTest extends SubmitterFixture {
   }
 
   @Test
-  void taskIsGivenUpAfterTwoWorkersHaveDiedWhileTheyRanIt() {
+  void taskIsGivenUpAfterTwoDeathsInAClusterWithoutChildren() {
     submit(1, Options.DEFAULT);
     killWorkerOfLast();
     reportForLast("");
     killWorkerOfLast();
 
-    assertThat(outcomes)
-        .singleElement()
-        .isInstanceOfSatisfying(
-            TaskOutcome.Failed.class,
-            failed -> assertThat(failed.cause()).isInstanceOf(RuntimeFailure.NodesDied.class));
+    assertThat(sent()).hasSize(2);
+    assertFailedWithNodesDied();
   }
 }

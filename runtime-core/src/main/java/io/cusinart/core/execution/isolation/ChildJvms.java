@@ -24,7 +24,8 @@ public interface ChildJvms {
    * @param frames asks it for the stack of the task; blocks briefly
    * @param locator sends it a {@link Request.Locate}, and takes whether the task has timed out
    */
-  record Place(long pid, Supplier<List<String>> frames, Consumer<Boolean> locator) {}
+  record Place(
+      long pid, long heapBytes, Supplier<List<String>> frames, Consumer<Boolean> locator) {}
 
   /** The attempt that a task belongs to. Thread-safe. */
   interface Attempt {
@@ -40,10 +41,9 @@ public interface ChildJvms {
     /**
      * Is called while the task waits for a child.
      *
-     * @param changing whether one is about to become available or to free its memory
      * @throws RuntimeFailure if the task must not wait any longer
      */
-    default void checkWait(boolean changing) {}
+    default void checkWait() {}
 
     /** Records that a child has taken the task. */
     void onStarted(Place child);

@@ -2,37 +2,36 @@ package io.cusinart.core.execution.isolation;
 
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.context.IsolationHeaders.Suspected;
-import io.cusinart.core.submission.placement.FailureKind;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a worker itself runs an input that its submitter suspects of crashing the JVM. The
- * program has not asked for a child JVM, so no difference of a child may fail it. Not thread-safe.
+ * Decides where a worker runs an input whose computation crashes JVMs. The program has not asked
+ * for a child JVM, so the worker runs an input that no child has taken, unless two workers have
+ * died with it. An input starts at most once in an attempt. Not thread-safe.
  */
 public final class SuspectPolicy {
   /** An input waits for a child for at most its remaining time divided by this number. */
   private static final int TIMEOUT_PARTS = 4;
 
-  /** The usual time in which a child starts, or in which a busy one ends a short task. */
-  private static final long SHORT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+  /** The usual time in which a child starts. */
+  private static final long START_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Suspected reason;
   private long waitEndNanos;
-  private long changedNanos;
 
   /** Creates the policy of one attempt. */
   public SuspectPolicy(Suspected reason) {
     this.reason = reason;
   }
 
-  /** Returns the memory to declare for a child whose heap is as large as that of this worker. */
-  public static long memoryOfWorker() {
-    return Runtime.getRuntime().maxMemory() / 3 * 2;
-  }
-
-  /** Tests if an input that has started in a child may start again. */
+  /** Tests if an input that has started in a child may get another attempt. */
   public boolean isRepeatable() {
     return reason != Suspected.ONCE;
+  }
+
+  /** Tests if the worker may run an input in its own JVM. */
+  public boolean allowsWorker() {
+    return reason != Suspected.REQUIRED;
   }
 
   /**
@@ -41,36 +40,36 @@ public final class SuspectPolicy {
    */
   public boolean allowsChild(boolean shipped, boolean plugins, long remainingNanos) {
     return (!plugins || (shipped && isRepeatable()))
-        && remainingNanos / TIMEOUT_PARTS >= SHORT_WAIT_NANOS;
+        && (!allowsWorker() || remainingNanos / TIMEOUT_PARTS >= START_NANOS);
   }
 
   /** Starts the wait of an input for a child. */
   public void startWait(long remainingNanos, long nowNanos) {
     waitEndNanos = nowNanos + remainingNanos / TIMEOUT_PARTS;
-    changedNanos = nowNanos;
   }
 
-  /** Tests if the wait goes on. A task that was only lost does not wait long for a busy child. */
-  public boolean mayWait(boolean childIsChanging, long nowNanos) {
-    changedNanos = childIsChanging ? nowNanos : changedNanos;
-    return nowNanos - waitEndNanos < 0
-        && (reason != Suspected.LOST || nowNanos - changedNanos < SHORT_WAIT_NANOS);
+  /** Tests if the wait goes on. */
+  public boolean mayWait(long nowNanos) {
+    return !allowsWorker() || nowNanos - waitEndNanos < 0;
   }
 
-  /** Tests if the input may only have lacked the heap that it has on the worker. */
-  public boolean needsLargerHeap(Reply reply) {
-    return isRepeatable()
-        && reply instanceof Reply.Threw threw
-        && threw.type().equals(OutOfMemoryError.class.getName());
+  /** Tests if the worker runs an input itself, because this reply says that no child has. */
+  public boolean runsInWorkerAfter(Reply reply) {
+    return allowsWorker()
+        && (reply instanceof Reply.Refused
+            || reply instanceof Reply.Foreign
+            || reply instanceof Reply.Recalled);
   }
 
-  /** Tests if the worker runs an input after this reply. Only a result or a crash is final. */
-  public boolean needsWorker(Reply reply) {
-    return switch (reply) {
-      case Reply.Completed _ -> false;
-      case Reply.Refused _, Reply.Foreign _, Reply.Recalled _ -> true;
-      case Reply.Threw threw -> isRepeatable() && !FailureKind.isEndOfChild(threw.type());
-      default -> isRepeatable();
-    };
+  /**
+   * Tests if the next attempt belongs in a worker, because the input has asked its child for an
+   * object of the worker, or has filled a heap that is smaller than the worker's.
+   */
+  public boolean needsAttemptInWorker(Reply reply, boolean smallerHeap) {
+    return reason == Suspected.ALL
+        && (reply instanceof Reply.GivenUp
+            || (smallerHeap
+                && reply instanceof Reply.Threw threw
+                && threw.type().equals(OutOfMemoryError.class.getName())));
   }
 }

@@ -185,6 +185,11 @@ public final class WorkerSupport implements TaskScopes {
     }
   }
 
+  /** Returns the attempts that wait or run on this worker. */
+  public List<RunningAttempt> attempts() {
+    return attempts.get();
+  }
+
   /** Returns the sample of the attempts that this worker has run. */
   public AttemptHistory history() {
     return history;

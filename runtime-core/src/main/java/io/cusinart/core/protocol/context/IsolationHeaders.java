@@ -10,14 +10,14 @@ public final class IsolationHeaders {
   private static final String TASK = "cusinart.isolated";
   private static final String SUSPECTED = "cusinart.suspected";
 
-  /** The reason why a submitter prefers a child JVM for an attempt that needs none. */
+  /** The reason why a submitter asks for a child JVM although the program has not. */
   public enum Suspected {
-    /** The task was lost with a worker. */
-    LOST,
     /** Inputs of its computation crash the JVM. */
     ALL,
     /** Like {@link #ALL}, for a task that must not start twice. */
-    ONCE;
+    ONCE,
+    /** Two workers have died with the task, so it runs in a child or not at all. */
+    REQUIRED;
 
     /** Returns the reason in these headers; null if they have none that this release knows. */
     public static @Nullable Suspected in(Map<String, String> headers) {
@@ -49,7 +49,7 @@ public final class IsolationHeaders {
 
   /** Tests if a task is isolated or suspected, so that a worker looks for a child JVM. */
   public static boolean seeksChild(Map<String, String> headers) {
-    return isIn(headers) || headers.containsKey(SUSPECTED);
+    return isIn(headers) || (headers.containsKey(SUSPECTED) && Suspected.in(headers) != null);
   }
 
   /** Tests if the submitter may choose the JVM of a task, which it may not for that of an actor. */

@@ -22,6 +22,12 @@ public enum FailureKind {
   /** The note by which a worker reports that a child JVM starts a repeated attempt. */
   public static final String CHILD_NOTE = "started in a child JVM";
 
+  /** The note by which a worker reports that the thread of the attempt is crashing its JVM. */
+  public static final String CRASH_NOTE = "crashing the JVM of its node";
+
+  /** The note by which a worker reports that a child JVM lacks what the worker itself has. */
+  public static final String WORKER_NOTE = "needs the JVM of a worker";
+
   /** The delay that marks a fault of the node. */
   private static final long NODE_FAULT_NANOS = 2;
 

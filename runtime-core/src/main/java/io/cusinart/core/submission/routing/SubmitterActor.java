@@ -5,6 +5,7 @@ import io.cusinart.core.execution.CarrierThreads;
 import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.Suspicion;
@@ -314,6 +315,9 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
 
   private void onNodesChanged(List<NodeInfo> list) {
     views.setInterrupted(nodes.interrupted());
+    if (nodes.anyHasRole(MemberRoles.CHILD_JVMS)) {
+      views.recordChildJvms();
+    }
     ClusterViewBuilder.Changes changes = views.updateNodes(list);
     // A silent worker may be alive, and a submitter that was removed sees all workers disappear.
     changes.suspected().stream()

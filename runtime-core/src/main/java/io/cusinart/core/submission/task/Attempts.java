@@ -171,6 +171,12 @@ final class Attempts {
     inChildren.add(number);
   }
 
+  /** The attempt that shows that the task cannot run in a child JVM does not count. */
+  void recordNeedOfWorker() {
+    uncounted += poisonGuard.needsWorker() ? 0 : 1;
+    poisonGuard.recordNeedOfWorker();
+  }
+
   /** A retry does not count if it was only queued on a trusted worker whose process has ended. */
   void recordDeath(long incarnation) {
     for (Attempt attempt : open()) {
@@ -193,6 +199,7 @@ final class Attempts {
 
   /** Regards the suspected attempts on a node as open again; returns whether there were any. */
   boolean trustAll(long incarnation) {
+    poisonGuard.nodeReturned(incarnation);
     return endAll(incarnation, End.OPEN, a -> a.end() == End.SUSPECTED);
   }
 
@@ -338,7 +345,8 @@ final class Attempts {
   boolean allowAnother(int maxAttempts, int maxNodeDeaths) {
     return (maxAttempts > 1 ? countUsed() : startedOrLost() - uncounted) < maxAttempts
         && !poisonGuard.isConvicted()
-        && poisonGuard.countPossibleDeaths(outstanding()) < maxNodeDeaths;
+        && (poisonGuard.needsChildJvm()
+            || poisonGuard.countPossibleDeaths(outstanding()) < maxNodeDeaths);
   }
 
   /** Returns the outcome of a task that may not be started again. */

@@ -24,7 +24,12 @@ public final class PoisonTaskGuard {
   private boolean heapProven;
   private boolean diedOfHeap;
   private boolean convicted;
-  private boolean lost;
+
+  /** The incarnations whose processes have ended, which is known before they are removed. */
+  private Set<Long> died = Set.of();
+
+  private boolean childJvmAllowed;
+  private boolean needsWorker;
 
   /** Records that the body of an attempt has started. */
   void bodyStarted(int number) {
@@ -57,17 +62,60 @@ public final class PoisonTaskGuard {
     leaving = batch.leaving;
     begun = batch.begun;
     diedOfHeap = batch.diedOfHeap;
-    lost = batch.lost;
+    died = batch.died;
+    childJvmAllowed = batch.childJvmAllowed;
+    needsWorker = batch.needsWorker;
   }
 
-  /** Records, if the condition holds, that the task may have ended a worker. */
-  public void recordLossIf(boolean condition) {
-    lost |= condition;
+  /** Takes over the deaths of an earlier submission, if a child JVM can continue the task. */
+  public void inheritDeaths(PoisonTaskGuard earlier) {
+    if (earlier.childJvmAllowed && earlier.died.size() > died.size()) {
+      nodes.clear();
+      nodes.addAll(earlier.nodes);
+      died = earlier.died;
+      childJvmAllowed = true;
+    }
   }
 
-  /** Returns whether the task may have ended a worker, so that it is repeated in child JVMs. */
+  /**
+   * Records that the process of a worker has ended, or is exiting, while it may have run the task.
+   *
+   * @param mayUseChildJvm whether a later attempt can be sent to a child JVM
+   */
+  public void recordDeath(long incarnation, boolean mayUseChildJvm) {
+    var more = new HashSet<>(died);
+    more.add(incarnation);
+    died = Set.copyOf(more);
+    childJvmAllowed = mayUseChildJvm;
+  }
+
+  /** Records that a worker which seemed to have died is alive. */
+  void nodeReturned(long incarnation) {
+    if (died.contains(incarnation)) {
+      var fewer = new HashSet<>(died);
+      fewer.remove(incarnation);
+      died = Set.copyOf(fewer);
+    }
+  }
+
+  /** Returns whether a worker has died with the task. */
   public boolean wasLost() {
-    return lost;
+    return !died.isEmpty();
+  }
+
+  /** Returns whether the task may start again only in a child JVM, after the deaths of workers. */
+  public boolean needsChildJvm() {
+    return childJvmAllowed && died.size() >= TaskStateMachine.MAX_NODE_DEATHS;
+  }
+
+  /** Records that a child JVM has lacked something that a worker has. */
+  void recordNeedOfWorker() {
+    needsWorker = true;
+  }
+
+  /** Returns whether a child JVM has lacked something that a worker has. */
+  public boolean needsWorker() {
+    return needsWorker;
   }
 
   /** Records that a node's heap is filling up, and whether this task may be, or is, the cause. */

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A hedge starts on a node that has not had the task, and only while exactly one attempt is
  *       outstanding and its node is trusted.
  *   <li>A task is not started again after {@value #MAX_NODE_DEATHS} nodes have died while running
- *       it, or seem to have died.
+ *       it, or seem to have died, except in a child JVM.
  *   <li>The outcomes "cancelled" and "rejected" are used only if they are proved; otherwise the
  *       outcome is "unknown".
  * </ul>
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class TaskStateMachine {
 
-  /** The number of node deaths after which a task is not given to another node. */
+  /** The number of node deaths after which a task does not run in the JVM of another node. */
   public static final int MAX_NODE_DEATHS = 2;
 
   private final Options options;
@@ -323,6 +323,8 @@ public class TaskStateMachine {
       case "" -> bodyStarted(number, incarnation);
       case FailureKind.CHILD_NOTE -> attempts.recordStartInChild(number);
       case FailureKind.EXIT_NOTE -> nodeExits(incarnation);
+      case FailureKind.WORKER_NOTE -> attempts.recordNeedOfWorker();
+      case FailureKind.CRASH_NOTE -> {} // Concerns the whole computation.
       default -> {
         return false;
       }
@@ -333,7 +335,6 @@ public class TaskStateMachine {
   /** Handles a node that leaves because code has called {@code System.exit}. */
   public final void nodeExits(long incarnation) {
     attempts.recordExit(incarnation);
-    blame().recordLossIf(true);
   }
 
   /** Handles the suspicion of a node, which may come back. */
@@ -432,6 +433,9 @@ public class TaskStateMachine {
   }
 
   private TaskAction rejectOrWait(TaskOutcome.Rejected because) {
+    if (blame().needsChildJvm() && !attempts.refusals().areTemporary() && outstanding().isEmpty()) {
+      return end(attempts.exhausted(maxNodeDeaths()));
+    }
     if (attempts.startedOrLost() == 0 && !mayWaitForRoom()) {
       return end(because);
     }
