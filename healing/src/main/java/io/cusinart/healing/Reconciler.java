@@ -216,6 +216,8 @@ final class Reconciler implements Registration {
     }
     if (step instanceof RemoveNode(String node)) {
       agents.joined().recordRemoval(node, seen.nanos());
+    } else if (step instanceof RestartNode restart) {
+      recordRestart(restart, seen);
     }
     events.stepAccepted(step, seen);
     return true;
@@ -243,6 +245,10 @@ final class Reconciler implements Registration {
       case AddNode _, RemoveNode _, RestartNode _ ->
           provisioner.applyStep(seen.provisioned().version(), step);
     };
+  }
+
+  private synchronized void recordRestart(RestartNode step, ClusterSnapshot seen) {
+    history.addRestart(seen, step.node());
   }
 
   private synchronized void recordFailure(RecoveryStep step, ClusterSnapshot seen, String why) {

@@ -77,6 +77,16 @@ final class OpenOrdersTest {
   }
 
   @Test
+  void anOrderThatIsCalledRunningIsRestartedOnceForEachPeriodOfSilence() {
+    var platform = withTwoOrders(3, Phase.RUNNING);
+    platform.advance(100);
+
+    assertThat(platform.applied)
+        .filteredOn(step -> step.startsWith("RestartNode node-4"))
+        .hasSizeBetween(2, 3);
+  }
+
+  @Test
   void aRestartedLeaderLearnsThatAReusedNameIsAnOrder() {
     var platform = withReusedName(Phase.STARTING);
     platform.worker(1).restart();

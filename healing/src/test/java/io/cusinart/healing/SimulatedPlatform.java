@@ -135,10 +135,6 @@ final class SimulatedPlatform implements NodeProvisioner {
     }
     if (orders.stream().anyMatch(each -> each.name().equals(step.node()))) {
       orders.removeIf(each -> step instanceof RemoveNode && each.name().equals(step.node()));
-      orders.replaceAll(each ->
-          each.name().equals(step.node())
-              ? new ProvisionedNode(each.name(), each.phase(), each.process() + 1, each.failures())
-              : each);
       return true;
     }
     Worker target =

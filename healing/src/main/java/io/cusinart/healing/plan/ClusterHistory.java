@@ -106,6 +106,14 @@ public final class ClusterHistory {
     growthFailedNanos = seen.nanos();
   }
 
+  /**
+   * Gives a restarted node its full time to come back, also if the provisioner goes on reporting
+   * the same process. It would otherwise be restarted in every cycle, ahead of all other steps.
+   */
+  public void addRestart(ClusterSnapshot seen, String node) {
+    seen.provisioned().find(node).ifPresent(each -> unseenSince.replace(each, seen.nanos()));
+  }
+
   /** Returns why the last node should be removed although it has never joined; else empty. */
   Optional<String> findReasonToCancel(ClusterSnapshot seen) {
     List<ProvisionedNode> nodes = seen.provisioned().nodes();
