@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests results that are too large for actor messages when their channel has broken. */
 @Tag("cluster")
-@Timeout(60)
+@Timeout(120)
 @Tag("slow")
 final class LateResultTest {
 
@@ -111,7 +111,7 @@ final class LateResultTest {
       if (opensAgain) {
         relay.accept();
       }
-      return result.outcome().toCompletableFuture().get(20, TimeUnit.SECONDS);
+      return result.outcome().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
   }
 

@@ -189,7 +189,7 @@ final class AttemptPlacer {
           if (route.isPresent() && route.get().accepts(bytes)) {
             return new Result.Placed(chosen, route.get());
           }
-          opening |= route.filter(ExecutorRoute::isOpening).isPresent();
+          opening |= route.filter(each -> each.acceptsLater(bytes)).isPresent();
           var more = new HashSet<>(excluded);
           if (!more.add(chosen.node().incarnation())) {
             return opening && !entry.machine.isHedging()

@@ -22,8 +22,19 @@ public interface ExecutorRoute {
     return String.format(Locale.ROOT, "it accepts no task of %d bytes now", bytes);
   }
 
-  /** Returns whether the route is still being opened, so that a task should wait for it. */
-  default boolean isOpening() {
+  /**
+   * Returns whether a task of this size that was not accepted should wait, because a channel is
+   * being opened or is full.
+   */
+  default boolean acceptsLater(int bytes) {
+    return false;
+  }
+
+  /**
+   * Returns whether a request would pass messages that wait for a channel. The executor may then
+   * report an attempt as missing whose order or result can still arrive.
+   */
+  default boolean overtakesChannel() {
     return false;
   }
 

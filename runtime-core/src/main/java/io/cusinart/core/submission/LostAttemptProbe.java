@@ -5,8 +5,10 @@ import io.cusinart.core.protocol.Request;
 import io.cusinart.core.submission.task.Attempt;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Asks nodes for the status of the attempts that were sent to them. Not thread-safe.
@@ -25,13 +27,18 @@ final class LostAttemptProbe {
 
   private final Map<Long, List<AttemptKey>> byIncarnation = new HashMap<>();
 
+  /** The attempts whose tasks would end as unknown if they were taken for lost. */
+  private final Set<AttemptKey> unrepeatable = new HashSet<>();
+
   /** Adds the outstanding attempts of a task. */
   void add(PendingTask entry) {
     synchronized (entry) {
       for (Attempt attempt : entry.machine.outstanding()) {
-        byIncarnation
-            .computeIfAbsent(attempt.incarnation(), _ -> new ArrayList<>())
-            .add(new AttemptKey(entry.id, attempt.number(), attempt.incarnation()));
+        var key = new AttemptKey(entry.id, attempt.number(), attempt.incarnation());
+        byIncarnation.computeIfAbsent(attempt.incarnation(), _ -> new ArrayList<>()).add(key);
+        if (!entry.machine.movesFrom(attempt.incarnation())) {
+          unrepeatable.add(key);
+        }
       }
     }
   }
@@ -43,10 +50,13 @@ final class LostAttemptProbe {
 
   /** Sends the queries to one node. */
   void send(Routes routes, long incarnation) {
-    List<AttemptKey> keys = byIncarnation.getOrDefault(incarnation, List.of());
     routes
         .to(incarnation)
         .ifPresent(route -> {
+          var keys = new ArrayList<>(byIncarnation.getOrDefault(incarnation, List.of()));
+          if (route.overtakesChannel()) {
+            keys.removeAll(unrepeatable);
+          }
           for (int from = 0; from < keys.size(); from += KEYS_PER_INQUIRY) {
             int to = Math.min(from + KEYS_PER_INQUIRY, keys.size());
             route.send(new Request.StatusQuery(keys.subList(from, to)));

@@ -5,6 +5,7 @@ import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.serialization.LocalMessage;
+import io.cusinart.core.support.mailbox.HoldingQueue;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Optional;
@@ -40,6 +41,8 @@ public final class ArteryFallback implements ExecutorFallback {
   private final ActorRef<Receptionist.Command> receptionist;
   private final ActorRefResolver resolver;
   private final ActorRef<Object> actor;
+  private final HoldingQueue.SharedLimit limit =
+      new HoldingQueue.SharedLimit(HoldingRoute.MAX_HELD_BYTES);
   private volatile @Nullable Listener listener;
 
   /** Creates the fallback, with its actor as a child of {@code parent}. */
@@ -66,7 +69,8 @@ public final class ArteryFallback implements ExecutorFallback {
   public Optional<ExecutorRef> find(long incarnation) {
     return nodes
         .actorsOf(incarnation)
-        .map(actors -> refTo(resolver.resolveActorRef(actors + TaskExecutor.nameFor(incarnation))));
+        .map(actors -> refTo(resolver.resolveActorRef(actors + TaskExecutor.nameFor(incarnation))))
+        .map(executor -> new MemberRoute(new HoldingRoute(limit), executor));
   }
 
   /** Returns the reference to the executor with this actor. */

@@ -12,9 +12,8 @@ import java.util.concurrent.CompletionStage;
  */
 public final class ChannelsOnly implements ExecutorFallback {
 
-  private static final long MAX_HELD_BYTES = 64L << 20;
-
-  private final HoldingQueue.SharedLimit limit = new HoldingQueue.SharedLimit(MAX_HELD_BYTES);
+  private final HoldingQueue.SharedLimit limit =
+      new HoldingQueue.SharedLimit(HoldingRoute.MAX_HELD_BYTES);
   private final long self;
 
   /** Creates the fallback of the thin client with this incarnation. */

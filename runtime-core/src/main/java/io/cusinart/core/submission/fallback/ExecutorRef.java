@@ -14,6 +14,9 @@ public interface ExecutorRef extends ExecutorRoute {
   /** Returns the route over a channel that has just opened. */
   ExecutorRoute routeOver(ChannelLink<Request, Reply> channel);
 
+  /** Called when a channel is requested that continues no earlier one. */
+  default void expectChannel() {}
+
   /** Sends the requests that wait for room in the channel. Must be called regularly. */
   default void sendHeld() {}
 

@@ -6,10 +6,12 @@ import io.cusinart.core.protocol.RequestCodec;
 import io.cusinart.core.submission.ExecutorRoute;
 import io.cusinart.core.support.mailbox.HoldingQueue;
 import io.cusinart.core.transport.resumption.ChannelLink;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The route of a thin client to one executor, over its latest channel. Thread-safe.
+ * The route to one executor over its latest channel, which is all that a thin client has.
+ * Thread-safe.
  *
  * <p>While the channel is closed or full, new tasks wait for placement. Cancellations are held, and
  * so is a task that was placed just before, because it would otherwise count as lost although it
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * overtakes its task.
  */
 final class HoldingRoute implements ExecutorRef {
+
+  /** The limit of the held requests of one submitter. */
+  static final long MAX_HELD_BYTES = 64L << 20;
 
   private final HoldingQueue<Request> queue;
   private volatile @Nullable ChannelRoute current;
@@ -44,8 +49,24 @@ final class HoldingRoute implements ExecutorRef {
   }
 
   @Override
-  public boolean isOpening() {
-    return !accepts(0);
+  public boolean acceptsLater(int bytes) {
+    ChannelRoute route = current;
+    return route == null || bytes <= route.channel().mostSent();
+  }
+
+  /** Returns whether the latest channel is open. */
+  boolean isConnected() {
+    ChannelRoute route = current;
+    return route != null && !route.channel().isClosed();
+  }
+
+  /**
+   * Offers the held requests and all later ones to another route, until the next channel opens.
+   *
+   * @param other returns false for a request that must go on waiting
+   */
+  void divert(Predicate<Request> other) {
+    queue.useChannel(other);
   }
 
   @Override

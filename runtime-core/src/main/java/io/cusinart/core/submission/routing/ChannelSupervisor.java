@@ -175,6 +175,7 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
 
   private void onOpenChannel(OpenChannel request) {
     onCloseChannel(request.incarnation());
+    request.executor().expectChannel();
     targets.put(request.incarnation(), new Target(request, connector.beginSession(request)));
     requestOffer(request.incarnation());
   }
@@ -264,6 +265,11 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
         || target.channel != null
         || !channel.session().equals(target.session.messages())) {
       channel.close();
+      return;
+    }
+    if (channel.isClosed()) {
+      // The message about its end may have come first, and was then ignored.
+      retryLater(incarnation);
       return;
     }
     target.channel = channel;

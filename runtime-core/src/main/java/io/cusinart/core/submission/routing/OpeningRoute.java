@@ -13,7 +13,7 @@ enum OpeningRoute implements ExecutorRoute {
   }
 
   @Override
-  public boolean isOpening() {
+  public boolean acceptsLater(int bytes) {
     return true;
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -241,6 +242,11 @@ public final class ChannelSession<S, R> {
   public boolean isConnected() {
     SessionLink<S> current = link;
     return current != null && !current.isClosed();
+  }
+
+  /** Tests if a message of some kind has been sent and not yet acknowledged. */
+  public synchronized boolean keeps(Predicate<S> kind) {
+    return kept.stream().anyMatch(each -> kind.test(requireNonNull(each.message())));
   }
 
   /** Tests if no message is kept. */

@@ -24,6 +24,11 @@ public final class KeptBytes {
         Math.max(maxMessageBytes, Runtime.getRuntime().maxMemory() / HEAP_FRACTION));
   }
 
+  /** Returns the limit. */
+  public long maxBytes() {
+    return maxBytes;
+  }
+
   /** Changes the bytes of one session. Returns false if they may not grow that much. */
   boolean resize(long before, long after) {
     long change = Math.max(after, RESERVED_BYTES) - Math.max(before, RESERVED_BYTES);
