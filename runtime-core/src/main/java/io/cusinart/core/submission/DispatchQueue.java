@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Target;
+import io.cusinart.core.protocol.ActorMessageLimit;
 import io.cusinart.core.submission.placement.SubmitterEnvironment;
 import io.cusinart.core.submission.scheduling.CostModel;
 import io.cusinart.core.submission.scheduling.Exclusions;
@@ -40,13 +41,17 @@ final class DispatchQueue {
 
   private static final Object NO_JOB = new Object();
 
-  /** The computation is empty unless it avoids workers, and shares its flow with others. */
+  /**
+   * The computation is empty unless it avoids workers, and shares its flow with others. A single
+   * task that needs a channel must not keep back those that an actor message can carry.
+   */
   private record Constraint(
       WorkerWindows.Lane lane,
       Target target,
       long memoryClass,
       Exclusions excluded,
-      String computation) {}
+      String computation,
+      boolean needsChannel) {}
 
   private final SubmitterEnvironment environment;
   private final HeldTasks<PendingTask> held = new HeldTasks<>();
@@ -140,7 +145,8 @@ final class DispatchQueue {
             request.owner().<Target>map(Target.Node::new).orElse(request.target()),
             Long.highestOneBit(request.cost().memoryBytes()),
             request.excluded(),
-            mixed && !placer.suspectsOf(entry).isEmpty() ? request.computation() : "");
+            mixed && !placer.suspectsOf(entry).isEmpty() ? request.computation() : "",
+            entry.group == null && entry.requestBytes() > ActorMessageLimit.MOST_BYTES);
     if (entry.ticket != null && entry.ticket.flow().constraint().equals(constraint)) {
       return;
     }
