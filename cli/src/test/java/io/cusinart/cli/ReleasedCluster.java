@@ -1,7 +1,9 @@
 package io.cusinart.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,6 +32,8 @@ import java.util.stream.Stream;
 final class ReleasedCluster implements AutoCloseable {
 
   static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  private static final String CURL = "/usr/bin/curl";
 
   private final ProcessGroup processes = ProcessGroup.open();
   private final HttpClient http =
@@ -66,7 +71,7 @@ final class ReleasedCluster implements AutoCloseable {
       String started = Files.readString(members).replaceAll("member .*[^123\\n]\\n", "");
       Files.writeString(
           members,
-          Pattern.compile("23[4-7]3([123])")
+          Pattern.compile("23[4-7][34]([123])")
               .matcher(started)
               .replaceAll(old -> "" + ports.get(Integer.parseInt(old.group(1)) - 1)));
       JavaCommand worker =
@@ -112,8 +117,37 @@ final class ReleasedCluster implements AutoCloseable {
     return "--at=127.0.0.1:" + ports.get(worker - 'a');
   }
 
-  int filesPort() {
+  private int filesPort() {
     return ports.get(4);
+  }
+
+  /**
+   * Sends a signed request for the bucket {@code sample}, and returns the body of the reply.
+   * Repeats it while the store is starting.
+   *
+   * @param keys the access key and the secret key, separated by a colon
+   */
+  String callS3(String keys, String method, String path, String body) {
+    assumeTrue(Files.exists(Path.of(CURL)), "needs curl");
+    String request =
+        "%s -qs -w %%{http_code} --noproxy * --max-time 60 --aws-sigv4 aws:amz:us-east-1:s3 -u %s -H x-amz-content-sha256:UNSIGNED-PAYLOAD -X %s http://127.0.0.1:%s/sample%s"
+            .formatted(CURL, keys, method, filesPort(), path);
+    var command = new ArrayList<>(List.of(request.split(" ", -1)));
+    if (!body.isEmpty()) {
+      command.addAll(List.of("-H", "Content-Type:application/xml", "--data-binary", body));
+    }
+    String reply =
+        await(request)
+            .atMost(TIMEOUT)
+            .pollDelay(Duration.ZERO)
+            .until(
+                () -> {
+                  Process curl = new ProcessBuilder(command).start();
+                  String output = new String(curl.getInputStream().readAllBytes(), UTF_8);
+                  return curl.waitFor() == 0 ? output : "";
+                },
+                output -> output.matches("(?s).*[24]\\d\\d"));
+    return reply.substring(0, reply.length() - 3);
   }
 
   /** Runs a command in this JVM, and returns its output. */

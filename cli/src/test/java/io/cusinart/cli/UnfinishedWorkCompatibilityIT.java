@@ -1,9 +1,7 @@
 package io.cusinart.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -11,10 +9,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -45,7 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class UnfinishedWorkCompatibilityIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final String CURL = "/usr/bin/curl";
   private static final String ACCESS_KEY = "SAMPLEKEY71629E25";
   private static final String SECRET_KEY = "the-secret-of-this-sample-alone";
 
@@ -119,23 +114,10 @@ final class UnfinishedWorkCompatibilityIT {
     assertLog("till-0", restored);
   }
 
-  /** Sends a signed request for the sample's bucket, and repeats it while the store is starting. */
   private static String s3(String method, String path) {
-    assumeTrue(Files.exists(Path.of(CURL)), "needs curl");
-    String command =
-        "%s -qsf --noproxy * --max-time 60 --aws-sigv4 aws:amz:us-east-1:s3 -u %s:%s -H x-amz-content-sha256:UNSIGNED-PAYLOAD -X %s http://127.0.0.1:%s/sample%s"
-            .formatted(CURL, ACCESS_KEY, SECRET_KEY, method, cluster.filesPort(), path);
-    return await(command)
-        .atMost(ReleasedCluster.TIMEOUT)
-        .pollDelay(Duration.ZERO)
-        .until(
-            () -> {
-              Process curl = new ProcessBuilder(command.split(" ", -1)).start();
-              String body = new String(curl.getInputStream().readAllBytes(), UTF_8);
-              return curl.waitFor() == 0 ? Optional.of(body) : Optional.<String>empty();
-            },
-            Optional::isPresent)
-        .orElseThrow();
+    String reply = cluster.callS3(ACCESS_KEY + ":" + SECRET_KEY, method, path, "");
+    assertThat(reply).doesNotContain("<Error>");
+    return reply;
   }
 
   private static List<String> elements(String xml, String name) {
