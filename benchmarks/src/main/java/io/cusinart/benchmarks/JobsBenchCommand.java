@@ -4,7 +4,9 @@ import io.cusinart.benchmarks.engine.IsolationMeasurement;
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
 import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.harness.SlowLink;
+import io.cusinart.benchmarks.measure.ComparisonMethod;
 import io.cusinart.benchmarks.measure.Launcher;
+import io.cusinart.benchmarks.peers.PeersSetup;
 import io.cusinart.benchmarks.placement.JobSimulation;
 import io.cusinart.benchmarks.placement.ScaleSimulation;
 import io.cusinart.benchmarks.placement.SimulatedJob;
@@ -81,7 +83,8 @@ final class JobsBenchCommand implements Callable<Integer> {
     if (selected.contains(JobScenario.FAR)) {
       SlowLink.requirePrivateNetwork();
     }
-    return options.run(BenchmarkSuite.JOBS, selected, spec);
+    return options.run(
+        BenchmarkSuite.JOBS, selected, PeersSetup.untuned(ComparisonMethod.SEQUENTIAL), spec);
   }
 
   private static void printScale(PrintWriter out) {

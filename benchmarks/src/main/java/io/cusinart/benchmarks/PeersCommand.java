@@ -26,6 +26,6 @@ final class PeersCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException, IOException {
     return options.run(
-        BenchmarkSuite.TASKS, List.of(), PeersSetup.standard(comparison.method()), spec);
+        BenchmarkSuite.TASKS, List.of(), PeersSetup.untuned(comparison.method()), spec);
   }
 }

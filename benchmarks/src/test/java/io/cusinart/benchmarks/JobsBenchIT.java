@@ -7,14 +7,16 @@ import java.io.StringWriter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs short jobs on real workers. The figures are not checked. */
 @Tag("long")
-@Timeout(600)
+@Timeout(900)
+@ExtendWith(MavenBuildLauncher.class)
 final class JobsBenchIT {
 
   @Test
-  void selectedScenariosShareOneClusterAndTheKillComesLast() {
+  void scenariosShareLaunchedWorkersExceptThoseThatKillOne() {
     var out = new StringWriter();
     var err = new StringWriter();
     String command =
@@ -24,11 +26,18 @@ final class JobsBenchIT {
 
     assertThat(status).as("%s%n%s", err, out).isZero();
     assertThat(err.toString())
-        .containsSubsequence("no-ops [", "joined at [", "joined again at ", "kill: ");
+        .containsSubsequence(
+            ": starting",
+            "no-ops [",
+            "joined at [",
+            ": starting",
+            "joined again at ",
+            ": starting",
+            "kill: ");
     assertThat(out.toString())
         .containsPattern("one worker is killed +x ideal +[0-9]+\\.[0-9]{2}\n")
         .containsPattern("longest pause +ms +[0-9]")
-        .doesNotContain("equal workers");
+        .doesNotContain("equal workers", "-Xmx");
     assertThat(ProcessHandle.current().children().filter(ProcessHandle::isAlive)).isEmpty();
   }
 }

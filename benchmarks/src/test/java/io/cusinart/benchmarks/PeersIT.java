@@ -13,45 +13,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A very short comparison with raw Pekko, which is built for it. Its figures mean nothing. */
 @Tag("long")
 @Timeout(600)
+@ExtendWith(MavenBuildLauncher.class)
 final class PeersIT {
-
-  private static final Path CLI_TARGET = Path.of("../cli/target");
-  private static final Path LAUNCHER_STAMP = CLI_TARGET.resolve(".built");
 
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
   @TempDir Path directory;
-
-  @BeforeAll
-  static void home() {
-    // Set by the launcher otherwise; these tests run in the module's directory.
-    System.setProperty("bench.home", Path.of("").toAbsolutePath().resolveSibling("").toString());
-  }
-
-  /** The launcher would otherwise build again, and overwrite the jars that this JVM has opened. */
-  @BeforeAll
-  static void letTheLauncherUseTheBuildOfMaven() throws IOException {
-    Path jar = CLI_TARGET.resolve("cusinart-cli.jar");
-    assertThat(jar).as("these tests need a build of the module cli").exists();
-    Files.write(LAUNCHER_STAMP, new byte[0]);
-    Files.setLastModifiedTime(LAUNCHER_STAMP, Files.getLastModifiedTime(jar));
-  }
-
-  @AfterAll
-  static void letTheLauncherBuildAgain() throws IOException {
-    Files.deleteIfExists(LAUNCHER_STAMP);
-  }
 
   @Test
   void peersBenchmarkMeasuresEveryMetricAndSavesTheResults() throws IOException {

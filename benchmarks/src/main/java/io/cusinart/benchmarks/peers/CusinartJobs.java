@@ -13,7 +13,6 @@ import io.cusinart.benchmarks.harness.JobPeer;
 import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.harness.MemberAddress;
 import io.cusinart.core.Cusinart;
-import io.cusinart.core.settings.NodeSettings;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,7 +22,7 @@ import java.util.Map;
 /** Runs a job on Cusinart, as one {@code mapAll} with default options. */
 public final class CusinartJobs implements JobPeer {
 
-  private static final String THREADS = "cusinart.execution.cpu-threads";
+  static final String THREADS = "cusinart.execution.cpu-threads";
 
   @Override
   public String version() {
@@ -33,7 +32,8 @@ public final class CusinartJobs implements JobPeer {
   @Override
   public List<String> settings() {
     return List.of(
-        "a submitter is the thin client of Cusinart.connect; a job is one ExecutionEngine.mapAll with default options",
+        "workers are " + LaunchedPeer.NODES,
+        "a submitter is the thin client of Cusinart.connect under `cusinart submit --local`; a job is one ExecutionEngine.mapAll with default options",
         "with a broken worker, a job is one ExecutionEngine.stream, which continues after a failure; retries are withRetryOfFailures and withHedging",
         "estimateCost returns UNKNOWN unless the scenario declares costs",
         THREADS + " = " + JobScenario.THREADS + "; all workers are seeds; otherwise the defaults");
@@ -41,18 +41,14 @@ public final class CusinartJobs implements JobPeer {
 
   @Override
   public Closeable startWorker(MemberAddress address) {
-    return Cusinart.start(nodeSettings(address, address.name()).withPort(address.port()))::close;
+    throw new UnsupportedOperationException("the launcher starts each worker in its own process");
   }
 
   @Override
   public Submitter startSubmitter(MemberAddress address, String name) {
-    return new Client(Cusinart.connect(nodeSettings(address, name)));
-  }
-
-  private static NodeSettings nodeSettings(MemberAddress address, String name) {
-    return ClusterConfig.settings(Map.of(THREADS, Integer.toString(JobScenario.THREADS)))
-        .withName(name)
-        .withSeeds(address.addresses());
+    return new Client(
+        Cusinart.connect(
+            ClusterConfig.settings(Map.of()).withName(name).withSeeds(address.addresses())));
   }
 
   private record Client(Cusinart node) implements Submitter {

@@ -33,7 +33,9 @@ public final class CusinartPeer implements Peer {
   public List<String> settings() {
     return List.of(
         LaunchedPeer.isCurrentProcess()
-            ? "members are `cusinart node`, with the launcher's options and AOT caches; the driver is"
+            ? "members are "
+                + LaunchedPeer.NODES
+                + "; the driver is"
                 + " `cusinart submit --local`, which starts when they are up and calls Cusinart.connect()"
             : "Cusinart.start under plain java, without an AOT cache; the driver is a member that runs no task",
         "ExecutionEngine.submit with Options.DEFAULT; what a dead node had is sent again by the"

@@ -3,6 +3,7 @@ package io.cusinart.benchmarks.peers;
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
 import io.cusinart.benchmarks.harness.DriverMessage;
 import io.cusinart.benchmarks.harness.JobScenario;
+import io.cusinart.benchmarks.harness.JobWorkers;
 import io.cusinart.benchmarks.harness.PeerMain;
 import io.cusinart.benchmarks.harness.TaskKind;
 import io.cusinart.benchmarks.measure.BenchJvms;
@@ -18,7 +19,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -35,6 +40,8 @@ final class PeersJvms implements AutoCloseable {
 
   private final BenchJvms jvms = new BenchJvms("peers");
   private final List<JavaProcess> members = new ArrayList<>();
+  private final ExecutorService launchers = Executors.newVirtualThreadPerTaskExecutor();
+  private final CompletableFuture<Boolean> firstUp = new CompletableFuture<>();
   private final PeersPlan plan;
   private final BenchmarkedSystem system;
   private final List<String> driverJvmArgs;
@@ -88,7 +95,18 @@ final class PeersJvms implements AutoCloseable {
       String number = Integer.toString(i);
       JavaCommand command =
           commandOf("worker-" + i, false, own -> List.of("worker", number, ports, own));
-      members.add(i == JobScenario.WORKERS ? startLastWorker(command) : jvms.start(command));
+      var workers =
+          new JobWorkers(PeerMain.parseAddress(i, ports, directoryOf("worker-" + i).toString()));
+      boolean restarts = i == JobScenario.WORKERS && plan.scenarios().contains(JobScenario.RESTART);
+      if (plan.usesLauncher(system)) {
+        launchWorker(workers, command, restarts);
+      } else {
+        members.add(startWorker(command, restarts));
+      }
+    }
+    if (plan.usesLauncher(system)) {
+      // `submit` needs a node that is up.
+      awaitFirstWorker();
     }
     return start(
         "driver",
@@ -103,27 +121,57 @@ final class PeersJvms implements AutoCloseable {
                 join(free.subList(nodes, free.size()))));
   }
 
-  private JavaProcess startLastWorker(JavaCommand command) {
-    return plan.scenarios().contains(JobScenario.RESTART)
-        ? startSupervised(command)
-        : jvms.start(command);
+  private JavaProcess startWorker(JavaCommand command, boolean restarts) {
+    JavaProcess worker = jvms.start(command);
+    if (restarts) {
+      restartAfter(worker, () -> jvms.start(command));
+    }
+    return worker;
   }
 
-  /** Restarts a worker once, so that a later scenario kills one without a supervisor. */
-  private JavaProcess startSupervised(JavaCommand command) {
-    JavaProcess first = jvms.start(command);
+  /** Starts and stops a worker's process whenever the driver asks it to join or to leave. */
+  private void launchWorker(JobWorkers workers, JavaCommand command, boolean restarts) {
+    Supplier<JobWorkers.Joined> start =
+        () -> {
+          JavaProcess node = jvms.start(command);
+          if (restarts) {
+            restartAfter(node, () -> launchWorker(workers, command, false));
+          }
+          LaunchedPeer.awaitUp(node);
+          firstUp.complete(true);
+          return new JobWorkers.Joined(node.pid(), () -> LaunchedPeer.stop(node));
+        };
     var _ =
-        first
+        launchers.submit(() -> {
+          try {
+            workers.serve(start);
+          } catch (IOException | InterruptedException | RuntimeException ended) {
+            // After the first start, the driver reports a worker that is missing.
+            firstUp.completeExceptionally(ended);
+          }
+        });
+  }
+
+  private void awaitFirstWorker() {
+    try {
+      firstUp.join();
+    } catch (CompletionException failed) {
+      throw new ProcessFailure("no worker has started: " + failed.getCause(), failed);
+    }
+  }
+
+  private void restartAfter(JavaProcess worker, Runnable restart) {
+    var _ =
+        worker
             .onExit()
             .thenRunAsync(
-                () -> restart(command),
+                () -> runUnlessClosed(restart),
                 CompletableFuture.delayedExecutor(RESTART_DELAY_SECONDS, TimeUnit.SECONDS));
-    return first;
   }
 
-  private synchronized void restart(JavaCommand command) {
+  private synchronized void runUnlessClosed(Runnable action) {
     if (!closed) {
-      jvms.start(command);
+      action.run();
     }
   }
 
@@ -183,7 +231,7 @@ final class PeersJvms implements AutoCloseable {
 
   private JavaCommand commandOf(String name, boolean driver, Arguments arguments) {
     try {
-      Path own = Files.createDirectory(jvms.directory().resolve(name));
+      Path own = Files.createDirectory(directoryOf(name));
       List<String> words = arguments.create(own.toString());
       boolean growth = driver && plan.suite() == BenchmarkSuite.STATE_GROWTH;
       JavaCommand command =
@@ -204,6 +252,10 @@ final class PeersJvms implements AutoCloseable {
     }
   }
 
+  private Path directoryOf(String process) {
+    return jvms.directory().resolve(process);
+  }
+
   private static String join(List<?> list) {
     return list.stream().map(Object::toString).collect(Collectors.joining(","));
   }
@@ -211,6 +263,8 @@ final class PeersJvms implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    launchers.shutdownNow();
     jvms.close();
+    launchers.close();
   }
 }

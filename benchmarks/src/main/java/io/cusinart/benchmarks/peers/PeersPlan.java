@@ -70,8 +70,21 @@ public record PeersPlan(
   boolean usesLauncher(BenchmarkedSystem system) {
     return !system.isPeer()
         && system != BenchmarkedSystem.EMBEDDED
-        && EnumSet.of(BenchmarkSuite.TASKS, BenchmarkSuite.TASK_COST, BenchmarkSuite.GRANULARITY)
+        && EnumSet.of(
+                BenchmarkSuite.TASKS,
+                BenchmarkSuite.TASK_COST,
+                BenchmarkSuite.GRANULARITY,
+                BenchmarkSuite.JOBS)
             .contains(suite);
+  }
+
+  /** Returns the parts of a round, each of which starts new JVMs. */
+  List<PeersPlan> parts() {
+    return suite != BenchmarkSuite.JOBS
+        ? List.of(this)
+        : JobScenario.byCluster(scenarios).stream()
+            .map(group -> new PeersPlan(suite, home, systems, rounds, length, group, setup))
+            .toList();
   }
 
   Launcher launcher(BenchmarkedSystem system) {
@@ -156,7 +169,7 @@ public record PeersPlan(
       case JOBS ->
           String.format(
               Locale.ROOT,
-              "a job has %d tasks and new submitters; the event time is %.1f s after its start",
+              "a job has %d tasks and new submitters, and new JVMs if a worker is killed; the event time is %.1f s after its start",
               JobScenario.EQUAL.taskMillis(length).size(),
               seconds / 5);
       case STATE_CLIENTS ->

@@ -40,17 +40,19 @@ public final class PeersRun {
     for (int round = 1; round <= plan.rounds(); round++) {
       results.load("round %s: %s".formatted(round, IdleWait.await(progress)));
       for (List<BenchmarkedSystem> group : plan.setup().method().groups(plan.order(round))) {
-        measure(round, group);
+        for (PeersPlan part : plan.parts()) {
+          measure(part, round, group);
+        }
       }
     }
     return results;
   }
 
-  private void measure(int round, List<BenchmarkedSystem> group) {
+  private void measure(PeersPlan part, int round, List<BenchmarkedSystem> group) {
     var systems = new ArrayList<SystemRound>();
     try {
       for (BenchmarkedSystem system : group) {
-        systems.add(new SystemRound(plan, round, system, text -> report(round, system, text)));
+        systems.add(new SystemRound(part, round, system, text -> report(round, system, text)));
         systems.getLast().start();
       }
       TurnSchedule.run(systems, round);

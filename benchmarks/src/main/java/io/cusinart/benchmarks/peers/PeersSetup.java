@@ -23,6 +23,11 @@ public record PeersSetup(ComparisonMethod method, int members, List<String> tuni
     return new PeersSetup(method, PeersPlan.MEMBERS, BenchmarkedSystem.MEMORY_ARGS);
   }
 
+  /** Returns three members without options for their heaps and collectors. */
+  public static PeersSetup untuned(ComparisonMethod method) {
+    return new PeersSetup(method, PeersPlan.MEMBERS, List.of());
+  }
+
   /**
    * Returns the selected systems, followed by the other build and the control if they take part.
    */

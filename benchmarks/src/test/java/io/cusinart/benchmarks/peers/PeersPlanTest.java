@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
+import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.harness.Metric;
 import io.cusinart.benchmarks.measure.ComparisonMethod;
 import java.nio.file.Path;
@@ -54,6 +55,29 @@ final class PeersPlanTest {
     assertThat(inTurns.columns(TWO)).endsWith(BenchmarkedSystem.PEKKO, BenchmarkedSystem.CONTROL);
     assertThat(inTurns.columns(List.of(BenchmarkedSystem.CUSINART))).hasSize(1);
     assertThat(PeersSetup.standard(ComparisonMethod.SEQUENTIAL).columns(TWO)).isEqualTo(TWO);
+  }
+
+  @Test
+  void eachScenarioThatKillsAWorkerHasJvmsOfItsOwn() {
+    assertThat(partsOf("kill,slow,restart,join"))
+        .containsExactly(
+            List.of(JobScenario.SLOW, JobScenario.JOIN),
+            List.of(JobScenario.RESTART),
+            List.of(JobScenario.KILL));
+    assertThat(partsOf("kill")).containsExactly(List.of(JobScenario.KILL));
+    assertThat(plan(1, Duration.ofSeconds(5)).parts()).hasSize(1);
+  }
+
+  private static List<List<JobScenario>> partsOf(String scenarios) {
+    var plan =
+        new PeersPlan(
+            BenchmarkSuite.JOBS,
+            Path.of(""),
+            TWO,
+            1,
+            Duration.ofSeconds(2),
+            JobScenario.parse(scenarios));
+    return plan.parts().stream().map(PeersPlan::scenarios).toList();
   }
 
   @Test

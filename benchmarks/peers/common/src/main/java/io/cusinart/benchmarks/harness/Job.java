@@ -35,7 +35,7 @@ public record Job(
   static final int SLOWDOWN = 4;
 
   /** System property with the number of the worker in this JVM, from 1. */
-  static final String WORKER = "peers.worker";
+  public static final String WORKER = "peers.worker";
 
   /** Makes a defensive copy of the list. */
   public Job {

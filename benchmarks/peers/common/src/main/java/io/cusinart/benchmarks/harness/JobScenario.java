@@ -10,10 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A job and the events during it, as its {@link Metric} describes. Scenarios share one cluster and
- * run in this order, so the one that kills a worker comes last.
- */
+/** A job and the events during it, as its {@link Metric} describes. Scenarios run in this order. */
 public enum JobScenario {
   EQUAL(Metric.JOB_EQUAL),
   SLOW(Metric.JOB_SLOW),
@@ -104,6 +101,22 @@ public enum JobScenario {
               .formatted(String.join(", ", words), word));
     }
     return valueOf(word.strip().toUpperCase(Locale.ROOT));
+  }
+
+  /**
+   * Divides scenarios into the groups that share a cluster. One that kills a worker has its own,
+   * because the first death that a JVM sees costs more than later ones.
+   */
+  public static List<List<JobScenario>> byCluster(List<JobScenario> scenarios) {
+    List<JobScenario> shared = scenarios.stream().filter(each -> !each.killsWorker()).toList();
+    return Stream.concat(
+            Stream.of(shared).filter(group -> !group.isEmpty()),
+            scenarios.stream().filter(JobScenario::killsWorker).map(List::of))
+        .toList();
+  }
+
+  private boolean killsWorker() {
+    return this == RESTART || this == KILL;
   }
 
   /** Returns the number of submitters. */

@@ -1,31 +1,51 @@
 package io.cusinart.benchmarks.harness;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Lets the driver remove workers from the cluster and add them again, through files in the parent
- * of their directories. Their JVMs keep running, so that a job does not compete with three cold
- * starts for the CPU. Immutable.
+ * of their directories. The JVMs of the other systems keep running, so that their jobs do not
+ * compete with three cold starts for the CPU. Immutable.
  *
- * @param address the address of this process
+ * @param address the address of the driver, or of the worker that is served
  */
-record JobWorkers(MemberAddress address) {
+public record JobWorkers(MemberAddress address) {
 
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
+  /**
+   * A worker that has joined the cluster.
+   *
+   * @param pid the id of its process
+   * @param node leaves the cluster when it is closed
+   */
+  public record Joined(long pid, Closeable node) {}
+
   /** Runs a worker in this JVM until the process is killed. */
   void serve(JobPeer peer) throws IOException, InterruptedException {
     System.setProperty(Job.WORKER, Integer.toString(address.index()));
-    Files.writeString(marker("pid", address.index()), Long.toString(ProcessHandle.current().pid()));
+    serve(() -> new Joined(ProcessHandle.current().pid(), peer.startWorker(address)));
+  }
+
+  /**
+   * Starts and stops a worker as the driver asks, until the calling thread is interrupted.
+   *
+   * @param start starts the worker, and waits until it has joined
+   */
+  public void serve(Supplier<Joined> start) throws IOException, InterruptedException {
     awaitStarted(address.index() - 1);
     while (true) {
-      try (var _ = peer.startWorker(address)) {
+      Joined worker = start.get();
+      try (var _ = worker.node()) {
+        Files.writeString(marker("pid", address.index()), Long.toString(worker.pid()));
         Files.write(marker("started", address.index()), List.of());
         while (address.index() == 1 || !Files.exists(leaveRequest())) {
           Thread.sleep(POLL);
@@ -43,7 +63,7 @@ record JobWorkers(MemberAddress address) {
    * Waits until the first {@code count} workers have started. Nodes start one at a time, because
    * concurrent cold starts on few cores can delay heartbeats until members are removed.
    */
-  void awaitStarted(int count) throws InterruptedException {
+  public void awaitStarted(int count) throws InterruptedException {
     for (int worker = 1; worker <= count; worker++) {
       Path started = marker("started", worker);
       await("worker " + worker + " to start", () -> Files.exists(started));

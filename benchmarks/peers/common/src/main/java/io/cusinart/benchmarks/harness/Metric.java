@@ -198,8 +198,8 @@ public enum Metric {
   JOB_JOIN(
       "one worker, three more join",
       Metric.RATIO,
-      "three workers start their nodes in running JVMs at the event time; the ideal queue uses each"
-          + " from the moment the submitter lists it"),
+      "three workers start at the event time, those of the other systems in running JVMs; the ideal"
+          + " queue uses each from the moment the submitter lists it"),
   JOB_RESTART(
       "one supervised worker is killed and restarted",
       Metric.RATIO,
