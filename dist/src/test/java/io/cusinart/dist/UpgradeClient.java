@@ -115,6 +115,7 @@ public final class UpgradeClient {
     return Stream.of(
         () -> compute(round),
         () -> writeTable(key),
+        () -> expect("actor", key, retry(() -> askNamedActor(key))),
         () -> retry(() -> storeResult(key, key)),
         () -> retry(() -> Stages.join(setOf(key).add(key).thenApply(_ -> key))),
         () -> retry(() -> Stages.join(sales().add(saleOf(round)).thenApply(_ -> key))),
@@ -138,6 +139,13 @@ public final class UpgradeClient {
                 (sum, sale) -> sum.getValue() + sale.till())
             .toList();
     expect("dataset", List.of(4, 5, 6), joined.stream().sorted().toList());
+  }
+
+  private String askNamedActor(String key) {
+    var actor = engine.named(key, StringBuilder.class, _ -> new StringBuilder(key));
+    String text = actor.call(each -> each.toString());
+    actor.stop();
+    return text;
   }
 
   private void writeTable(String key) {
