@@ -161,6 +161,28 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- RecipesIT of the module cli passes these jars to the recipes that it submits. -->
+                <id>libraries-of-the-cookbook</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <includeGroupIds>dev.hardwood,org.xerial.snappy,org.duckdb,software.amazon,org.apache.httpcomponents,org.reactivestreams</includeGroupIds>
+                  <outputFile>${project.build.directory}/cookbook-libraries.txt</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

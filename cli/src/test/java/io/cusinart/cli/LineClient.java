@@ -12,12 +12,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A client of a line protocol, like {@code nc}. Not thread-safe. */
-final class LineClient implements AutoCloseable {
+public final class LineClient implements AutoCloseable {
 
   private final Socket socket;
   private final BufferedReader in;
 
-  LineClient(int port) throws IOException {
+  public LineClient(int port) throws IOException {
     socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), port);
     socket.setSoTimeout((int) UpProcess.TIMEOUT.toMillis());
     socket.setTcpNoDelay(true);
@@ -25,14 +25,14 @@ final class LineClient implements AutoCloseable {
   }
 
   /** Connects to the chat, and waits until the user has joined. */
-  static LineClient logIn(int port, String name) throws IOException {
+  public static LineClient logIn(int port, String name) throws IOException {
     var user = new LineClient(port);
     user.send(name);
     user.skipTo("*** " + name + " has connected");
     return user;
   }
 
-  void send(String line) throws IOException {
+  public void send(String line) throws IOException {
     send((line + "\n").getBytes(UTF_8));
   }
 
@@ -44,12 +44,12 @@ final class LineClient implements AutoCloseable {
     return in.readLine();
   }
 
-  String ask(String line) throws IOException {
+  public String ask(String line) throws IOException {
     send(line);
     return Objects.requireNonNull(readLine(), "the connection has ended");
   }
 
-  void skipTo(String expected) throws IOException {
+  public void skipTo(String expected) throws IOException {
     for (String line = readLine(); !expected.equals(line); line = readLine()) {
       if (line == null) {
         throw new EOFException("the connection has ended before: " + expected);
