@@ -5,7 +5,6 @@ import io.cusinart.files.*;
 import dev.hardwood.InputFile;
 import dev.hardwood.reader.*;
 import dev.hardwood.schema.ColumnProjection;
-import org.apache.commons.io.function.Uncheck;
 
 record Sale(String city, long cents) {}
 

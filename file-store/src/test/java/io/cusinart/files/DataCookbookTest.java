@@ -27,10 +27,10 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.apache.commons.io.function.Uncheck;
 import org.duckdb.DuckDBDriver;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -119,6 +119,18 @@ final class DataCookbookTest {
     public void close() {}
   }
 
+  static Optional<Sale> nextSale(RowReader rows) {
+    try {
+      if (!rows.hasNext()) {
+        return Optional.empty();
+      }
+      rows.next();
+      return Optional.of(new Sale(rows.getString("city"), rows.getLong("cents")));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
   static Stream<Sale> readParquet(Split split, TaskContext task) throws IOException {
     var store = task.service(ObjectStore.class);
     long length = store.stat(split.bucket(), split.key()).orElseThrow().size();
@@ -128,11 +140,8 @@ final class DataCookbookTest {
             .projection(ColumnProjection.columns("city", "cents"))
             .filter(RowGroupPredicate.byteRange(split.offset(), split.offset() + split.length()))
             .build();
-    return Stream.iterate(rows, row -> Uncheck.get(row::hasNext), same -> same)
-        .map(row -> {
-          Uncheck.run(row::next);
-          return new Sale(row.getString("city"), row.getLong("cents"));
-        })
+    return Stream.iterate(nextSale(rows), Optional::isPresent, _ -> nextSale(rows))
+        .map(Optional::orElseThrow)
         .onClose(() -> {
           try (file) {
             rows.close();
