@@ -133,10 +133,7 @@ final class RecipeTable {
               "Reading another S3 server",
               killAt("Recipe", "lambda$lines", 2).sparing("node-1"),
               DataPromises::s3),
-          row(
-              "Reading Parquet",
-              killAt("Recipe$StoredFile", "readRange", 6),
-              DataPromises::parquet),
+          row("Reading Parquet", killAt("Recipe", "readParquet", 2), DataPromises::parquet),
           // Last on its cluster, because idle workers then restart to free the native library.
           row("Using DuckDB in a task", killAt("Recipe", "sumWithDuckDb", 3), DataPromises::duckDb),
           new Row(
