@@ -20,9 +20,9 @@ final class ChildWatch implements AutoCloseable {
 
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private final Set<Long> children = ConcurrentHashMap.newKeySet();
-  private final Cluster cluster;
+  private final RecipeCluster cluster;
 
-  ChildWatch(Cluster cluster) {
+  ChildWatch(RecipeCluster cluster) {
     this.cluster = cluster;
     var _ = timer.scheduleWithFixedDelay(this::scan, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }

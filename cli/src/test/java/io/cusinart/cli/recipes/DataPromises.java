@@ -22,13 +22,13 @@ final class DataPromises {
 
   private DataPromises() {}
 
-  static void folder(Run run) throws Exception {
+  static void folder(RecipeRun run) throws Exception {
     Path folder = run.writeAll("sales", twelveFiles("city,cents\nOslo,250\nLima,100\n"));
 
     run.submitRecipe("Folder.java", List.of(), folder.toString()).printed("{Lima=1200, Oslo=3000}");
   }
 
-  static void s3(Run run) throws Exception {
+  static void s3(RecipeRun run) throws Exception {
     run.store("remote", twelveFiles("Oslo,250\nLima,100\n"));
     String endpoint = "http://127.0.0.1:" + run.cluster().portOf(0, "files");
     Path keys = run.cluster().directory().resolve("node-1").resolve(FilesPlugin.CREDENTIALS_FILE);
@@ -37,13 +37,13 @@ final class DataPromises {
         .printed("{Lima,100=12, Oslo,250=12}");
   }
 
-  static void parquet(Run run) throws Exception {
+  static void parquet(RecipeRun run) throws Exception {
     storeParquet(run);
 
     run.submitRecipe("Parquet.java", libraries("hardwood|snappy")).printed(PARQUET_TOTALS);
   }
 
-  static void duckDb(Run run) throws Exception {
+  static void duckDb(RecipeRun run) throws Exception {
     storeParquet(run);
 
     run.submitRecipe("DuckDb.java", libraries("duckdb")).printed(PARQUET_TOTALS);
@@ -58,7 +58,7 @@ final class DataPromises {
   }
 
   /** Stores the amounts from 0 to 19,999 in four objects, each with several row groups. */
-  private static void storeParquet(Run run) throws Exception {
+  private static void storeParquet(RecipeRun run) throws Exception {
     Path folder = Files.createDirectory(run.folder().resolve("parquet"));
     URL[] jar = {Path.of(jars("duckdb").getFirst()).toUri().toURL()};
     try (var loader = new URLClassLoader(jar)) {

@@ -17,8 +17,8 @@ final class ExamplePromises {
 
   private ExamplePromises() {}
 
-  static void explain(Run run) throws Exception {
-    Run.Exit exit = run.submitExample();
+  static void explain(RecipeRun run) throws Exception {
+    RecipeRun.Exit exit = run.submitExample();
 
     assertThat(exit.out()).as("%s", exit).anyMatch(line -> line.contains(" is completed"));
     assertThat(exit.out())
@@ -27,7 +27,7 @@ final class ExamplePromises {
   }
 
   /** Searches only the 20 blocks around the answer, because all 600 take about a minute. */
-  static void collatz(Run run) throws Exception {
+  static void collatz(RecipeRun run) throws Exception {
     String source = Files.readString(Manual.EXAMPLES.resolve(run.subject()));
     assertThat(source).contains("range(0, 600)");
     Path shorter = run.write(run.subject(), source.replace("range(0, 600)", "range(505, 525)"));
@@ -35,10 +35,10 @@ final class ExamplePromises {
     run.submit(List.of(), shorter).printed("950 steps or more: [127456254, 127456255]");
   }
 
-  static void wordCount(Run run) throws Exception {
+  static void wordCount(RecipeRun run) throws Exception {
     run.store("books", Map.of("a.txt", "To be, or not to be\n", "b.txt", "Let it be\n"));
 
-    Run.Exit exit = run.submitExample();
+    RecipeRun.Exit exit = run.submitExample();
 
     assertThat(exit.status()).as("%s", exit).isZero();
     Path words = run.folder().resolve("words");
@@ -52,14 +52,14 @@ final class ExamplePromises {
     assertThat(counts).containsExactlyInAnyOrder("be 3", "it 1", "let 1", "not 1", "or 1", "to 2");
   }
 
-  static void csvTotals(Run run) throws Exception {
+  static void csvTotals(RecipeRun run) throws Exception {
     String table = "city,amount\nOslo,2.50\nLima,1.00\n";
     run.store("sales", Map.of("may/a.csv", table, "may/b.csv", table, "june/a.csv", table));
 
     run.submitExample().printed("{Lima=3.00, Oslo=7.50}");
   }
 
-  static void cityTotals(Run run) throws Exception {
+  static void cityTotals(RecipeRun run) throws Exception {
     String table = "city,cents\nOslo,250\nLima,100\nOslo,40\n";
     run.store("tables", Map.of("in/may.csv", table, "in/june.csv", table));
 
@@ -69,7 +69,7 @@ final class ExamplePromises {
   /**
    * Order 3 is of another segment, order 4 is too late, and one item of order 1 has been shipped.
    */
-  static void shippingPriority(Run run) throws Exception {
+  static void shippingPriority(RecipeRun run) throws Exception {
     String customers = "c_custkey,c_mktsegment\n1,BUILDING\n2,MACHINERY\n";
     String orders =
         """
@@ -92,15 +92,15 @@ final class ExamplePromises {
     run.store(
         "tpch", Map.of("customer.csv", customers, "orders.csv", orders, "lineitem.csv", items));
 
-    Run.Exit exit = run.submitExample();
+    RecipeRun.Exit exit = run.submitExample();
 
     assertThat(exit.out())
         .as("%s", exit)
         .containsExactly("2,400.00,1995-03-02,0", "1,290.00,1995-03-01,0");
   }
 
-  static void primeReport(Run run) throws Exception {
-    Run.Exit exit =
+  static void primeReport(RecipeRun run) throws Exception {
+    RecipeRun.Exit exit =
         run.submit(List.of("--restarts=2"), Manual.EXAMPLES.resolve(run.subject()), "3");
 
     exit.printed("computed stage 2");
@@ -110,8 +110,8 @@ final class ExamplePromises {
     assertThat(run.folder().resolve("primes.csv")).hasContent("0,9592\n1,8392\n2,8013\n");
   }
 
-  static void billing(Run run) throws Exception {
-    Run.Exit exit = run.submitExample();
+  static void billing(RecipeRun run) throws Exception {
+    RecipeRun.Exit exit = run.submitExample();
 
     assertThat(exit.out())
         .as("%s", exit)
@@ -119,8 +119,8 @@ final class ExamplePromises {
   }
 
   /** The tasks run at most once and the actor has no copy, so a kill must fail the program. */
-  static void parameterServer(Run run) throws Exception {
-    Run.Exit exit = run.submitExample();
+  static void parameterServer(RecipeRun run) throws Exception {
+    RecipeRun.Exit exit = run.submitExample();
 
     if (run.withKill()) {
       assertThat(exit.status()).as("%s", exit).isOne();
@@ -131,7 +131,7 @@ final class ExamplePromises {
     }
   }
 
-  static void pairStore(Run run) throws Exception {
+  static void pairStore(RecipeRun run) throws Exception {
     var commands = new ArrayList<String>();
     var answers = new ArrayList<String>();
     for (int key = 0; key < 10; key++) {
@@ -140,12 +140,12 @@ final class ExamplePromises {
       commands.addLast("get k" + key);
       answers.addLast("v" + key);
     }
-    run.write(Run.INPUT, String.join("\n", commands) + "\n");
+    run.write(RecipeRun.INPUT, String.join("\n", commands) + "\n");
 
     run.submitExample().printed(answers.toArray(String[]::new));
   }
 
-  static void index(Run run) throws Exception {
+  static void index(RecipeRun run) throws Exception {
     var documents = new HashMap<String, String>();
     for (int number = 1; number <= 9; number++) {
       documents.put("d" + number, "green tea");

@@ -18,7 +18,7 @@ final class PeerActorPromises {
 
   private PeerActorPromises() {}
 
-  static void room(Run run) throws IOException {
+  static void room(RecipeRun run) throws IOException {
     try (var ann = connect(run, 0, "room");
         var bob = connect(run, 1, "room")) {
       assertThat(bob.ask("hello")).isEqualTo("node-2: hello");
@@ -32,7 +32,7 @@ final class PeerActorPromises {
     }
   }
 
-  static void chat(Run run) throws IOException {
+  static void chat(RecipeRun run) throws IOException {
     try (var ann = LineClient.logIn(run.cluster().portOf(0, "peer-chat"), "ann");
         var bob = LineClient.logIn(run.cluster().portOf(1, "peer-chat"), "bob")) {
       ann.skipTo("*** bob has connected");
@@ -45,7 +45,7 @@ final class PeerActorPromises {
     }
   }
 
-  static void store(Run run) throws IOException {
+  static void store(RecipeRun run) throws IOException {
     try (var writer = connect(run, 0, "peer-store");
         var reader = connect(run, 1, "peer-store")) {
       int keys =
@@ -57,7 +57,7 @@ final class PeerActorPromises {
     }
   }
 
-  static void tally(Run run) throws IOException {
+  static void tally(RecipeRun run) throws IOException {
     try (var ann = connect(run, 0, "tally");
         var bob = connect(run, 1, "tally")) {
       int lines =
@@ -68,19 +68,19 @@ final class PeerActorPromises {
                 assertThat(ann.ask("count")).isEqualTo("count " + (number + 1));
               });
       Awaitility.await()
-          .atMost(Cluster.TIMEOUT)
+          .atMost(RecipeCluster.TIMEOUT)
           .untilAsserted(() -> assertThat(bob.ask("count")).isEqualTo("count " + lines));
     }
   }
 
-  private static LineClient connect(Run run, int node, String service) throws IOException {
+  private static LineClient connect(RecipeRun run, int node, String service) throws IOException {
     return new LineClient(run.cluster().portOf(node, service));
   }
 
   /**
    * Repeats a step until the run's kill has happened and some more times, and returns how often.
    */
-  private static int repeatBeyondKill(Run run, Step step) throws IOException {
+  private static int repeatBeyondKill(RecipeRun run, Step step) throws IOException {
     int steps = 0;
     while (run.isKillPending() && steps < MAX_STEPS) {
       step.run(steps++);

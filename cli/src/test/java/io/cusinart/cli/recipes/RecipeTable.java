@@ -205,7 +205,7 @@ final class RecipeTable {
     return run -> run.submitRecipe(frame, List.of()).printed(lines);
   }
 
-  private static void version(Run run) throws Exception {
+  private static void version(RecipeRun run) throws Exception {
     run.cluster().addWorker("old", "shop-1.3");
     run.submitRecipe("Version.java", List.of()).printed("200 pages, 0 of the old version");
   }

@@ -53,7 +53,8 @@ final class RecipesIT {
    * The cluster of consecutive runs. The two runs of a row never share one, because each expects to
    * be the first to store the row's data.
    */
-  private record Shared(Cluster cluster, Setup setup, boolean withKill, List<String> victims) {
+  private record Shared(
+      RecipeCluster cluster, Setup setup, boolean withKill, List<String> victims) {
 
     boolean suits(Row row, boolean kill) {
       return setup == row.setup()
@@ -81,10 +82,11 @@ final class RecipesIT {
   @MethodSource("runs")
   void programKeepsItsPromiseWithoutChildJvms(Row row, boolean withKill) throws Exception {
     Shared current = clusterFor(row, withKill);
-    Cluster cluster = current.cluster();
+    RecipeCluster cluster = current.cluster();
     cluster.awaitWorkers(3);
     var run =
-        new Run(row.subject(), cluster, Files.createTempDirectory(directory, "run"), withKill);
+        new RecipeRun(
+            row.subject(), cluster, Files.createTempDirectory(directory, "run"), withKill);
     List<NodeStatus> workers = cluster.nodes();
 
     var checks = new SoftAssertions();
@@ -114,18 +116,19 @@ final class RecipesIT {
   private Shared clusterFor(Row row, boolean withKill) throws IOException {
     if (shared == null || !shared.suits(row, withKill)) {
       stopCluster();
-      var cluster = new Cluster(Files.createTempDirectory(directory, "up"), row.setup());
+      var cluster = new RecipeCluster(Files.createTempDirectory(directory, "up"), row.setup());
       shared = new Shared(cluster, row.setup(), withKill, new ArrayList<>());
     }
     return shared;
   }
 
   /** Waits until the worker that has reached the kill point has ended, and returns its name. */
-  private static List<String> awaitDeath(Run run, List<NodeStatus> workers) throws IOException {
+  private static List<String> awaitDeath(RecipeRun run, List<NodeStatus> workers)
+      throws IOException {
     String pid = Files.readSymbolicLink(run.folder().resolve(KillAgent.VICTIM)).toString();
     NodeStatus victim =
         workers.stream().filter(each -> pid.equals("" + each.pid())).findFirst().orElseThrow();
-    Awaitility.await().atMost(Cluster.TIMEOUT).until(() -> hasEnded(victim));
+    Awaitility.await().atMost(RecipeCluster.TIMEOUT).until(() -> hasEnded(victim));
     return List.of(victim.name());
   }
 

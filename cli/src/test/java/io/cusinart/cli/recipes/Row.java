@@ -9,6 +9,6 @@ record Row(String subject, Setup setup, KillPoint killPoint, Promise promise) {
 
   /** Runs the subject, and asserts what the manual promises for it. */
   interface Promise {
-    void check(Run run) throws Exception;
+    void check(RecipeRun run) throws Exception;
   }
 }

@@ -23,7 +23,7 @@ import org.awaitility.Awaitility;
  * A process of {@code up --nodes 3}. Unlike in other tests, its nodes have their default heaps and
  * compilers. Not thread-safe.
  */
-final class Cluster implements AutoCloseable {
+final class RecipeCluster implements AutoCloseable {
 
   static final Duration TIMEOUT = Duration.ofSeconds(150);
 
@@ -31,7 +31,7 @@ final class Cluster implements AutoCloseable {
   private final Path directory;
   private final JavaProcess up;
 
-  Cluster(Path directory, Setup setup) throws IOException {
+  RecipeCluster(Path directory, Setup setup) throws IOException {
     this.directory = directory;
     var arguments = new ArrayList<>(List.of("up", "--nodes=3", "--dir=" + directory));
     // A killed worker cannot delete its temporary files.
@@ -78,7 +78,7 @@ final class Cluster implements AutoCloseable {
     Awaitility.await()
         .atMost(TIMEOUT)
         .untilAsserted(() -> {
-          assertThat(nodes()).allMatch(Cluster::isRunning);
+          assertThat(nodes()).allMatch(RecipeCluster::isRunning);
           assertThat(run("status"))
               .contains(count + " of " + count + " workers")
               .doesNotContain("not ready");

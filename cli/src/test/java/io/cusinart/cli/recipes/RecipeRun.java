@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * @param folder belongs to this run, and is the working directory of its programs
  * @param withKill whether a worker will be killed during the run
  */
-record Run(String subject, Cluster cluster, Path folder, boolean withKill) {
+record RecipeRun(String subject, RecipeCluster cluster, Path folder, boolean withKill) {
 
   /** The file in the folder that programs read as their standard input. */
   static final String INPUT = "input.txt";
@@ -62,7 +62,7 @@ record Run(String subject, Cluster cluster, Path folder, boolean withKill) {
             .redirectError(err.toFile());
     builder.environment().putAll(command.environment());
     Process program = builder.start();
-    program.waitFor(Cluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    program.waitFor(RecipeCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     // A program that has not ended by now fails the row with the status of SIGKILL.
     int status = program.destroyForcibly().waitFor();
     return new Exit(status, Files.readAllLines(out), Files.readAllLines(err));
