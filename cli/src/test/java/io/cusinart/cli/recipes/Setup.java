@@ -9,7 +9,7 @@ import java.util.List;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 
-/** What a row needs of {@code up --nodes 3}. All other options and settings keep their defaults. */
+/** The options that a row adds to {@code up --nodes 3}. All others keep their defaults. */
 enum Setup {
   /** The key-value store, the commit log and the file store. */
   SERVICES,
