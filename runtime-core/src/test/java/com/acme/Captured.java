@@ -1,17 +1,29 @@
 package com.acme;
 
 import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.TaskContext;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 
 /** Ordinary classes of a program, whose objects its jobs capture. */
 public final class Captured {
 
+  private static volatile int scale = 1;
+
   private Captured() {}
+
+  /** Sets a static field, and returns a job that reads it. */
+  public static DistributedComputation<Integer, Integer> scaleBy(int factor) {
+    scale = factor;
+    return (n, _) -> scale * n;
+  }
 
   /** A helper that is right in a loop, as long as no call ends halfway. */
   public static final class Scratch {
@@ -57,6 +69,37 @@ public final class Captured {
     public Token(String name) {
       this.name = name;
     }
+  }
+
+  /** A task for an executor that draws a number. */
+  public record Draw(Random random) implements Callable<Long> {
+    @Override
+    public Long call() {
+      return random.nextLong();
+    }
+  }
+
+  /** A computation that draws a number. */
+  public record Noise(Random random) implements DistributedComputation<Integer, Long> {
+    @Override
+    public Long execute(Integer input, TaskContext task) {
+      return random.nextLong();
+    }
+  }
+
+  /** Returns a job that adds its inputs to a list. */
+  public static DistributedComputation<Integer, Boolean> addTo(List<Integer> found) {
+    return (n, _) -> found.add(n);
+  }
+
+  /** Returns a job that has a metric in a service. */
+  public static DistributedComputation<Integer, Integer> priceWith(Prices prices) {
+    return (n, _) -> prices.of(n);
+  }
+
+  /** Returns a job that queries a table, and tells the identity of the table that it has got. */
+  public static DistributedComputation<Integer, Integer> identityOf(Map<Integer, int[]> table) {
+    return (n, _) -> table.getOrDefault(n, new int[1])[0] + System.identityHashCode(table);
   }
 
   /** A service with a metric. */

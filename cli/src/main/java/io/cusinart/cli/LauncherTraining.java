@@ -66,10 +66,13 @@ final class LauncherTraining {
         }
       }
 
+      static int step = 1;
+
       void main() {
+        var offsets = new ArrayList<>(List.of(0));
         try (var client = Cusinart.connect()) {
           IO.println(client.engine().mapAll(new Square("square"), List.of(1, 2, 3)));
-          IO.println(client.engine().submit((Integer n, TaskContext _) -> n + 1, 0).join());
+          IO.println(client.engine().submit((Integer n, TaskContext _) -> offsets.get(n) + step, 0).join());
         }
         IO.println("done");
       }

@@ -38,7 +38,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("membership", "protocol.context", "serialization.exceptions", "transport.ssh"),
           Set.of(
               "serialization", "storage", "transport", "transport.artery", "membership.monitoring"),
-          Set.of("membership.seeds"),
+          Set.of("membership.seeds", "analysis"),
           Set.of("transport.security", "storage.datadir", "configuration", "internal.handles"),
           Set.of("settings", "support", "support.mailbox"),
           Set.of(

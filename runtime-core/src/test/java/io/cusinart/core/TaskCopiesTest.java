@@ -3,6 +3,9 @@ package io.cusinart.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.acme.Captured;
+import com.acme.Captured.Draw;
+import com.acme.Captured.Noise;
 import com.acme.Captured.Prices;
 import com.acme.Captured.Program;
 import com.acme.Models.Box;
@@ -11,7 +14,9 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.api.TaskContext;
+import io.cusinart.api.SharedResult;
+import io.cusinart.core.analysis.CompiledCases;
+import io.cusinart.core.node.programs.ClientSupport;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -19,15 +24,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.DoubleAdder;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a program is told if it treats tasks like local code. */
 @Tag("cluster")
@@ -52,13 +56,6 @@ final class TaskCopiesTest {
   private final ExecutionEngine engine = client.engine();
   private final PrintStream original = System.err;
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
-
-  record Draw(Random random) implements Callable<Long> {
-    @Override
-    public Long call() {
-      return random.nextLong();
-    }
-  }
 
   @BeforeAll
   static void startNodes() {
@@ -96,13 +93,6 @@ final class TaskCopiesTest {
         .toList();
   }
 
-  record Noise(Random random) implements DistributedComputation<Integer, Long> {
-    @Override
-    public Long execute(Integer input, TaskContext task) {
-      return random.nextLong();
-    }
-  }
-
   private void assertRefused(DistributedComputation<Integer, ?> job, String... parts) {
     List<ThrowingCallable> calls =
         List.of(
@@ -111,8 +101,7 @@ final class TaskCopiesTest {
             () -> engine.mapAll(job, INPUTS, JobOptions.DEFAULT.withKeys(String::valueOf)),
             () -> engine.map(job, INPUTS, Options.DEFAULT),
             () -> engine.stream(job, INPUTS).close(),
-            () -> engine.mapShared(job, INPUTS, JobOptions.DEFAULT),
-            () -> engine.broadcast(job, 1, Options.DEFAULT));
+            () -> engine.mapShared(job, INPUTS, JobOptions.DEFAULT));
     for (ThrowingCallable each : calls) {
       assertThatThrownBy(each)
           .isInstanceOf(RuntimeFailure.Invalid.class)
@@ -122,36 +111,67 @@ final class TaskCopiesTest {
   }
 
   @Test
-  void jobThatCapturesAGeneratorIsRefused() {
-    var random = new Random(1);
-    DistributedComputation<Integer, Long> draw = (_, _) -> random.nextLong();
-
+  void jobThatDrawsFromACapturedGeneratorIsRefused() {
     assertRefused(
-        draw, "[lambda in TaskCopiesTest] captures a java.util.Random", "inside the task");
-    assertRefused((n, task) -> 2 * draw.execute(n, task), "java.util.Random");
-    assertRefused(new Noise(random), "[Noise] captures a java.util.Random");
+        new Noise(new Random(1)),
+        "[Noise] draws from the captured Random random at Captured.java:",
+        "inside the task");
+    assertThat(engine.mapAll(new Noise(new Random(1)), List.of(1)))
+        .containsExactly(new Random(1).nextLong());
   }
 
   @Test
-  void jobThatCapturesAnAtomicOrAnAdderIsRefused() {
-    List<Object> all =
-        List.of(
-            new LongAdder(),
-            new DoubleAdder(),
-            new AtomicLong(3),
-            new AtomicLongArray(new long[] {4}),
-            new AtomicIntegerArray(2));
-    for (Object each : all) {
-      assertRefused((_, _) -> each.toString(), each.getClass().getName(), "combine the results");
+  void taskThatOnlyWritesToACapturedListIsRefused() {
+    DistributedComputation<Integer, Boolean> add = Captured.addTo(new ArrayList<>());
+    String refusal = "[lambda in Captured] only writes to the captured ArrayList found";
+
+    assertRefused(add, refusal, "return the values as results");
+    assertThatThrownBy(() -> engine.submit(add, 1).join()).hasMessageContaining(refusal);
+    assertThatThrownBy(() -> engine.broadcast(add, 1)).hasMessageContaining(refusal);
+  }
+
+  @Test
+  @SuppressWarnings("unchecked") // The cases are jobs with these types.
+  void changedStaticFieldIsRefusedInAShippedBuild(@TempDir Path folder) throws Exception {
+    var cases = CompiledCases.compile("Wrong", folder);
+    var job = (DistributedComputation<Integer, Object>) cases.create("staticInAMethod");
+    try (Cusinart program = connect()) {
+      program.services().service(ClientSupport.class).replaceBuild(cases.type().getClassLoader());
+
+      assertThatThrownBy(() -> program.engine().mapAll(job, INPUTS))
+          .isInstanceOf(RuntimeFailure.Invalid.class)
+          .hasMessageContaining("reads the static field Wrong.minimum at Wrong.java:");
     }
+  }
+
+  @Test
+  void changedStaticFieldIsAcceptedIfWorkersUseTheirOwnClasses() {
+    assertThat(engine.mapAll(Captured.scaleBy(3), INPUTS)).containsExactly(3, 6);
+  }
+
+  @Test
+  void attemptsShareALargeTableThatTheyOnlyQuery() {
+    var table = new HashMap<Integer, int[]>();
+    IntStream.range(0, 2_000).forEach(key -> table.put(key, new int[200]));
+    assertIsShared(table);
+    assertIsShared(Map.copyOf(table));
+  }
+
+  private void assertIsShared(Map<Integer, int[]> table) {
+    // The tasks of this kind of job never reuse a copy.
+    var results =
+        engine.mapShared(Captured.identityOf(table), List.of(1, 2, 3), JobOptions.DEFAULT);
+
+    assertThat(results.stream().map(SharedResult::get).distinct()).hasSize(1);
+    results.forEach(SharedResult::close);
   }
 
   @Test
   void generatorInAFieldOfThisCountsOnlyIfTheLambdaUsesIt() {
     var program = new Program(3);
 
-    assertRefused(program.draw(), "java.util.Random");
-    assertRefused(program.drawInAMethod(), "java.util.Random");
+    assertRefused(program.draw(), "Random random");
+    assertRefused(program.drawInAMethod(), "Random random");
     assertThat(engine.mapAll(program.scale(), INPUTS)).containsExactly(3, 6);
   }
 
@@ -162,7 +182,7 @@ final class TaskCopiesTest {
     var noises = generators.stream().map(Noise::new).toList();
     List<Long> expected = List.of(new Random(1).nextLong(), new Random(2).nextLong());
 
-    assertThat(engine.mapAll((n, _) -> prices.of(n), INPUTS)).containsExactly(2, 4);
+    assertThat(engine.mapAll(Captured.priceWith(prices), INPUTS)).containsExactly(2, 4);
     assertThat(engine.mapAll((n, _) -> new Random(n).nextLong(), INPUTS)).isEqualTo(expected);
     assertThat(engine.mapAll((n, _) -> generators.get(n).nextLong(), INPUTS)).isEqualTo(expected);
     assertThat(engine.mapAll((n, task) -> noises.get(n).execute(n, task), INPUTS))
@@ -174,15 +194,18 @@ final class TaskCopiesTest {
   }
 
   @Test
-  void singleTasksWarnOnlyIfTheyCaptureTheSameGenerator() throws InterruptedException {
+  void singleTasksAreRefusedOnlyIfTheyGetAGeneratorInTheSameState() throws InterruptedException {
     try (var executor = engine.asExecutorService()) {
-      executor.invokeAll(List.of(new Draw(new Random(1)), new Draw(new Random(2))));
-      assertThat(messages()).isEmpty();
-
-      var random = new Random(3);
-      executor.invokeAll(List.of(new Draw(random), new Draw(random), new Draw(random)));
-      assertThat(messages()).singleElement().asString().contains("[Draw]");
+      executor.invokeAll(List.of(new Draw(new Random(1)), new Draw(new Random(1))));
     }
+    var noise = new Noise(new Random(3));
+    engine.submit(noise, 0).join();
+    noise.random().setSeed(4);
+
+    assertThat(engine.submit(noise, 0).join()).isEqualTo(new Random(4).nextLong());
+    assertThatThrownBy(() -> engine.submit(noise, 0).join())
+        .isInstanceOf(RuntimeFailure.Invalid.class)
+        .hasMessageContaining("repeat the same random numbers");
   }
 
   @Test

@@ -32,6 +32,9 @@ public final class BuildSelector {
   /** Longest delay of a first task for a comparison that can only lead to a warning. */
   private static final long MAX_COMPARISON_MILLIS = 2_000;
 
+  /** Longest delay of the reply to an announcement, which must not wait for a long transfer. */
+  private static final long MAX_ANNOUNCE_SECONDS = 5;
+
   private static final int MAX_ATTEMPTS = 3;
 
   /** A low limit for shipped builds must not keep a worker from reading its own class folders. */
@@ -111,7 +114,10 @@ public final class BuildSelector {
           () -> PeerBuilds.answer(own, stamp), parts.kernel().scheduler()::execute);
     }
     if (request instanceof CodeMessage.Announce(long stamp) && stamp != own.stamp()) {
-      var _ = choiceOf(new Key(from.incarnation(), stamp));
+      // The reply tells the client that it would have been asked for its files by now.
+      return choiceOf(new Key(from.incarnation(), stamp))
+          .<CodeMessage>handle((_, _) -> new CodeMessage.Done())
+          .completeOnTimeout(new CodeMessage.Done(), MAX_ANNOUNCE_SECONDS, TimeUnit.SECONDS);
     }
     return CompletableFuture.completedStage(new CodeMessage.Done());
   }

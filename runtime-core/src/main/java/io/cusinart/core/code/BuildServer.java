@@ -1,6 +1,7 @@
 package io.cusinart.core.code;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
@@ -10,6 +11,7 @@ import io.cusinart.core.services.PeerId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,6 +36,11 @@ public final class BuildServer {
   private final AtomicLong relay = new AtomicLong();
   private volatile LocalBuild build;
 
+  /**
+   * Completes with whether workers load the build, once one has asked for it or all have chosen.
+   */
+  private volatile CompletableFuture<Boolean> shipped = new CompletableFuture<>();
+
   /** The builds that extend {@link #build}, by stamp; at most one for each class of the program. */
   private final Map<Long, LocalBuild> extensions = new ConcurrentHashMap<>();
 
@@ -52,6 +59,7 @@ public final class BuildServer {
     build = new LocalBuild(classPath, settings.maxBuildBytes(), true);
     extensions.clear();
     relay.set(0);
+    shipped = new CompletableFuture<>();
   }
 
   /** Serves a further build, and asks the workers to load it. Earlier tasks keep their builds. */
@@ -65,6 +73,33 @@ public final class BuildServer {
    */
   public void announce() {
     var _ = workers.broadcast(new CodeMessage.Announce(build.stamp()));
+  }
+
+  /** Returns the values that the program passes to its tasks. */
+  public ProgramEnvironment environment() {
+    return environment;
+  }
+
+  /**
+   * Tests if a worker runs the program's tasks with classes that it has fetched. Blocks until the
+   * workers have chosen, unless that is known. Returns false while there are none.
+   */
+  public boolean isShipped() {
+    CompletableFuture<Boolean> decided = shipped;
+    if (!decided.isDone() && extensions.isEmpty()) {
+      var replies = workers.broadcast(new CodeMessage.Announce(build.stamp())).values();
+      if (replies.isEmpty()) {
+        return false;
+      }
+      var _ =
+          CompletableFuture.allOf(
+                  replies.stream()
+                      .map(CompletionStage::toCompletableFuture)
+                      .toArray(CompletableFuture[]::new))
+              .orTimeout(COMPARISON_SECONDS, TimeUnit.SECONDS)
+              .handle((_, _) -> decided.complete(false));
+    }
+    return !extensions.isEmpty() || Stages.join(decided);
   }
 
   /**
@@ -89,6 +124,10 @@ public final class BuildServer {
   }
 
   private CodeMessage answer(PeerId from, CodeMessage request) {
+    if (request instanceof CodeMessage.ListFiles) {
+      // A worker that has joined later may lack the classes that all others had.
+      shipped.obtrudeValue(true);
+    }
     return switch (request) {
       case CodeMessage.GetDigest asked when asked.samplesSuffice() ->
           new CodeMessage.Samples(buildOf(asked.build()).sampleClasses());

@@ -76,6 +76,7 @@ final class SpawnedActors {
     UserObjectCodec codec = engine.submitters.codecsOf(BodyThreads.caller()).values();
     // The context is captured afterwards, because the encoding may extend the program's build.
     byte[] encoded = codec.encode(requireNonNull(factory, "factory"));
+    engine.submitters.checksOf(BodyThreads.caller()).addWritesOf(factory);
     ActorTasks.Context context = tasks.captureContext();
     UUID id = UUID.randomUUID();
     IntFunction<ActorAddress> create =

@@ -1,5 +1,9 @@
 package io.cusinart.core.engine;
 
+import io.cusinart.core.analysis.CaptureCheck;
+import io.cusinart.core.analysis.StaticCheck;
+import io.cusinart.core.analysis.TaskChecks;
+import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.execution.TellSenders;
@@ -21,9 +25,12 @@ import org.jspecify.annotations.Nullable;
  * task or this node's program. Thread-safe.
  */
 public final class Submitters {
-  private record Program(TaskCodecs codecs, @Nullable Origin origin) {}
+  private record Program(TaskCodecs codecs, @Nullable Origin origin, TaskChecks checks) {}
 
   private final TaskCodecs own;
+  private final CaptureCheck captures =
+      new CaptureCheck(generator -> codecsOf(BodyThreads.caller()).values().pack(generator));
+  private final TaskChecks nestedChecks = new TaskChecks(captures, null);
   private final Propagators propagators;
   private final List<String> exceptions;
   private volatile Map<String, String> programHeaders = Map.of();
@@ -40,12 +47,23 @@ public final class Submitters {
     this.propagators = propagators;
     this.exceptions = List.copyOf(exceptions);
     this.program =
-        new Program(own, exceptions.isEmpty() ? null : Origin.NONE.withExceptions(exceptions));
+        new Program(
+            own,
+            exceptions.isEmpty() ? null : Origin.NONE.withExceptions(exceptions),
+            nestedChecks);
   }
 
-  /** Sets the codec and the origin of the tasks that the program submits from now on. */
-  public void setProgram(UserObjectCodec codec, Origin origin) {
-    program = new Program(new TaskCodecs(codec), origin.withExceptions(exceptions));
+  /**
+   * Sets the codec and the origin of the tasks that the program submits from now on.
+   *
+   * @param statics null if this JVM runs tasks, and not the program's {@code main}
+   */
+  public void setProgram(UserObjectCodec codec, Origin origin, @Nullable StaticCheck statics) {
+    program =
+        new Program(
+            new TaskCodecs(codec),
+            origin.withExceptions(exceptions),
+            new TaskChecks(captures, statics));
     extendedBuild = 0;
   }
 
@@ -63,7 +81,7 @@ public final class Submitters {
   public void extendBuild(long stamp) {
     extendedBuild = stamp;
     Program before = program;
-    program = new Program(before.codecs(), withLatestBuild(before.origin()));
+    program = new Program(before.codecs(), withLatestBuild(before.origin()), before.checks());
   }
 
   /** Updates the origin of a job, because encoding an input may have extended the build. */
@@ -81,6 +99,11 @@ public final class Submitters {
     }
     TaskScope.Build build = body.build();
     return build == null ? own : build.codecs();
+  }
+
+  /** Returns the checks for the tasks of a body, or for those of the program for null. */
+  TaskChecks checksOf(@Nullable CallingBody body) {
+    return body == null ? program.checks() : nestedChecks;
   }
 
   /** Returns the origin of a task or job that the calling thread submits, with its context. */

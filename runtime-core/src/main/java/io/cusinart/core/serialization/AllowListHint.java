@@ -1,6 +1,6 @@
 package io.cusinart.core.serialization;
 
-import io.cusinart.core.internal.handles.CapturedState;
+import io.cusinart.core.analysis.CopyMistake;
 import java.io.Serializable;
 import java.text.Format;
 import java.time.format.DateTimeFormatter;
@@ -41,11 +41,8 @@ final class AllowListHint {
     if (Format.class.isAssignableFrom(type)) {
       return "send a value it can be made from, or create it inside the function, because it is not thread-safe";
     }
-    CapturedState.Kind state = CapturedState.Kind.of(type);
-    if (state != null) {
-      return "tasks work on copies, so " + state.advice();
-    }
-    return type == Class.class ? "send its name" : "send a value it can be made from";
+    return CopyMistake.adviceFor(type)
+        .orElse(type == Class.class ? "send its name" : "send a value it can be made from");
   }
 
   /** Returns the reason and the remedy for an ordinary class that no setting lists. */

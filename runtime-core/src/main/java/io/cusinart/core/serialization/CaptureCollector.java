@@ -5,14 +5,11 @@ import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.handles.CapturedState;
 import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.internal.handles.ResultHandle;
 import io.cusinart.core.internal.handles.ResultRef;
-import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** Collects the {@link Captures} of the value that a session encodes. Not thread-safe. */
@@ -20,8 +17,6 @@ final class CaptureCollector {
 
   private final Set<ResultHandle<?>> results = new LinkedHashSet<>();
   private final Set<Long> sharedValues = new LinkedHashSet<>();
-  private final Map<CapturedState.Kind, CapturedState> state =
-      new EnumMap<>(CapturedState.Kind.class);
 
   /** Returns the collector in Kryo's context. */
   @SuppressWarnings("unchecked") // Kryo's context is a raw map.
@@ -33,27 +28,14 @@ final class CaptureCollector {
     sharedValues.add(id);
   }
 
-  /** Records a generator or an atomic, unless one of its kind was found before. */
-  void addState(CapturedState.Kind kind, Object value) {
-    state.computeIfAbsent(
-        kind,
-        _ -> new CapturedState(kind, value.getClass().getName(), System.identityHashCode(value)));
-  }
-
   /** Returns what was collected, and forgets it. */
   Captures take(boolean unordered) {
-    if (results.isEmpty() && sharedValues.isEmpty() && state.isEmpty()) {
+    if (results.isEmpty() && sharedValues.isEmpty()) {
       return unordered ? Captures.UNORDERED : Captures.NONE;
     }
-    var taken =
-        new Captures(
-            List.copyOf(results),
-            List.copyOf(sharedValues),
-            unordered,
-            List.copyOf(state.values()));
+    var taken = new Captures(List.copyOf(results), List.copyOf(sharedValues), unordered);
     results.clear();
     sharedValues.clear();
-    state.clear();
     return taken;
   }
 

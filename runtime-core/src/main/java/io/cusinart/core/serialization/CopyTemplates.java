@@ -2,30 +2,45 @@ package io.cusinart.core.serialization;
 
 import static java.util.Objects.requireNonNull;
 
+import io.cusinart.core.analysis.QueriedTables;
 import io.cusinart.core.serialization.objects.ThreadSharing;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Prepares the copying of encoded values, so that the copies share their immutable content.
- * Thread-safe.
+ * Prepares the copying of encoded values, so that the copies share their immutable content and the
+ * tables that the code only queries. Thread-safe.
  *
- * <p>A copy is always decoded, and so equals the one that another node would get. The immutable
- * parts are left out of its bytes; see {@link KeptParts}.
+ * <p>A copy is always decoded, and so equals the one that another node would get. The shared parts
+ * are left out of its bytes; see {@link KeptParts}.
  */
 final class CopyTemplates {
 
   /** A smaller value with a mutable part is copied whole, which is cheaper than dividing it. */
   private static final int MIN_DIVIDED_BYTES = 16 * 1_024;
+
+  /** The copies of a smaller value cost less than the first analysis of code in a JVM. */
+  private static final int MIN_ANALYZED_BYTES = 128 * 1_024;
 
   /** Limits the mutable rest of a divided value, since encoding needs a multiple of its size. */
   private static final long MAX_REST_BYTES = Runtime.getRuntime().maxMemory() / 32;
@@ -34,7 +49,10 @@ final class CopyTemplates {
   private static final Set<Class<?>> PLAIN_COLLECTIONS =
       Set.of(ArrayList.class, HashMap.class, HashSet.class, LinkedHashSet.class);
 
-  /** The objects of a value that its copies have in common, because they are immutable. */
+  private static final Set<Class<?>> OTHER_PLAIN_CLASSES =
+      Set.of(Arrays.asList().getClass(), ConcurrentHashMap.class, EnumMap.class, LinkedList.class);
+
+  /** The objects of a value that its copies have in common, because nothing changes them. */
   enum Sharing {
     NOTHING,
     PARTS,
@@ -58,24 +76,49 @@ final class CopyTemplates {
 
   /** Returns the template of a value that was decoded from these bytes, and not used since. */
   Template of(Object value, Payload source) {
-    var sharing = new ThreadSharing(new ClosedViews(source));
+    var closedViews = new ClosedViews(source);
+    var sharing = new ThreadSharing(closedViews);
     if (sharing.allows(value)) {
       return new Template(Sharing.ALL, () -> value, () -> codec.packForTask(value));
     }
+    Set<Object> tables =
+        source.size() < MIN_ANALYZED_BYTES
+            ? Collections.newSetFromMap(new IdentityHashMap<>())
+            : QueriedTables.find(
+                value instanceof DelegatingComputation adapter ? adapter.body() : value,
+                sharing::allows,
+                part -> isPlain(part, closedViews));
     Optional<Template> divided =
-        source.size() < MIN_DIVIDED_BYTES ? Optional.empty() : divide(value, source, sharing);
+        source.size() < MIN_DIVIDED_BYTES
+            ? Optional.empty()
+            : divide(value, source, part -> tables.contains(part) || sharing.allows(part));
     return divided.orElseGet(() ->
         new Template(Sharing.NOTHING, () -> requireNonNull(codec.decode(source)), () -> source));
   }
 
-  /** Returns empty unless at least half of the value is immutable. */
-  private Optional<Template> divide(Object value, Payload source, ThreadSharing sharing) {
+  /** Tests if threads may read an object of the JDK together, provided that none changes it. */
+  private static boolean isPlain(Object value, BooleanSupplier closedViews) {
+    Class<?> type = value.getClass();
+    return switch (value) {
+      case SortedMap<?, ?> map -> type == TreeMap.class && map.comparator() == null;
+      case SortedSet<?> set -> type == TreeSet.class && set.comparator() == null;
+      case LinkedHashMap<?, ?> map -> !LinkedMapSerializer.isInAccessOrder(map);
+      default ->
+          PLAIN_COLLECTIONS.contains(type)
+              || OTHER_PLAIN_CLASSES.contains(type)
+              || type.getName().startsWith("java.util.ImmutableCollections")
+              || (ThreadSharing.isView(type) && closedViews.getAsBoolean());
+    };
+  }
+
+  /** Returns empty unless the copies can share at least half of the value. */
+  private Optional<Template> divide(Object value, Payload source, Predicate<Object> shared) {
     var kept = new ArrayList<Object>();
     var rest = new AsciiOutput((int) Math.min(source.size() / 2, MAX_REST_BYTES));
     try {
       byte[] bytes =
           inSession(session -> {
-            session.keptParts().use(kept, sharing::allows);
+            session.keptParts().use(kept, shared);
             session.writeAgain(rest, value, source);
             return rest.toBytes();
           });

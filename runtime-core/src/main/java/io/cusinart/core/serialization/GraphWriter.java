@@ -7,15 +7,11 @@ import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.IntArray;
-import io.cusinart.core.internal.handles.CapturedState;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
-import java.util.Iterator;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes one value as a graph, in breadth-first order. Not thread-safe. */
@@ -111,23 +107,9 @@ final class GraphWriter {
         id = count++;
         ids.put(written, id);
         unwritten.add(new Reached(written, !fits, current, path.lastStep()));
-        collectState(value);
       }
     }
     references.add(id);
-  }
-
-  private void collectState(Object value) {
-    CapturedState.Kind kind = DirectCaptures.kindOf(value);
-    if (kind != null && current != null && DirectCaptures.isDirect(value, holdersFrom(current))) {
-      CaptureCollector.of(kryo).addState(kind, value);
-    }
-  }
-
-  private static Iterator<Object> holdersFrom(Reached innermost) {
-    return Stream.iterate(innermost, Objects::nonNull, Reached::parent)
-        .map(Reached::value)
-        .iterator();
   }
 
   @SuppressWarnings("ReferenceEquality") // Most objects are their own replacement.

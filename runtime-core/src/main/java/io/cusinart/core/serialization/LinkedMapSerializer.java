@@ -57,7 +57,7 @@ final class LinkedMapSerializer extends Serializer<Object> {
    * looked up: in access order it moves to the end. In that case all other entries are looked up as
    * well, which restores the order. Other maps are not changed.
    */
-  private static boolean isInAccessOrder(LinkedHashMap<?, ?> map) {
+  static boolean isInAccessOrder(LinkedHashMap<?, ?> map) {
     if (map.size() < 2) {
       return isInAccessOrderByACopy(map);
     }

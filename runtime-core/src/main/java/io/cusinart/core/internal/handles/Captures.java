@@ -10,26 +10,20 @@ import java.util.stream.Stream;
  * @param sharedValues the ids of shared values
  * @param unordered whether the value contains a hashed set or map, whose order may differ between
  *     JVMs
- * @param state the first generator and the first atomic that a function in the value has captured
  */
-public record Captures(
-    List<ResultHandle<?>> results,
-    List<Long> sharedValues,
-    boolean unordered,
-    List<CapturedState> state) {
+public record Captures(List<ResultHandle<?>> results, List<Long> sharedValues, boolean unordered) {
 
   /** The captures of a value without handles and hashed collections. */
-  public static final Captures NONE = new Captures(List.of(), List.of(), false, List.of());
+  public static final Captures NONE = new Captures(List.of(), List.of(), false);
 
   /** The captures of a value with hashed collections, but without handles. */
-  public static final Captures UNORDERED = new Captures(List.of(), List.of(), true, List.of());
+  public static final Captures UNORDERED = new Captures(List.of(), List.of(), true);
 
   /** Returns the captures of two values together. */
   public Captures and(Captures other) {
     return new Captures(
         Stream.concat(results.stream(), other.results.stream()).distinct().toList(),
         Stream.concat(sharedValues.stream(), other.sharedValues.stream()).distinct().toList(),
-        unordered || other.unordered,
-        state.isEmpty() ? other.state : state);
+        unordered || other.unordered);
   }
 }

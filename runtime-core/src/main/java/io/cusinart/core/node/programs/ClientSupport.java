@@ -2,6 +2,7 @@ package io.cusinart.core.node.programs;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.analysis.StaticCheck;
 import io.cusinart.core.code.BuildServer;
 import io.cusinart.core.code.ClassPath;
 import io.cusinart.core.code.CodeSettings;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The services of a client for the workers that run its tasks. Thread-safe. */
 public final class ClientSupport {
@@ -60,7 +62,7 @@ public final class ClientSupport {
     this.server = new BuildServer(kernel, settings, classPath);
     this.workers = kernel.peers().register(ProgramMessage.PROTOCOL, this::onRequest);
     OutputPrinter.start(kernel);
-    submitters.setProgram(restrictTo(classPath, codec), originOf(classPath));
+    submitters.setProgram(restrictTo(classPath, codec), originOf(classPath), newStaticCheck());
   }
 
   private CompletionStage<ProgramMessage> onRequest(PeerId from, ProgramMessage request) {
@@ -105,6 +107,12 @@ public final class ClientSupport {
     return restricted;
   }
 
+  private @Nullable StaticCheck newStaticCheck() {
+    return isChildJvm
+        ? null
+        : new StaticCheck(server::isShipped, server.environment().properties());
+  }
+
   private Origin originOf(ClassPath classPath) {
     return new Origin(0, classPath.stamp(), settings.taskOutput(), null);
   }
@@ -126,6 +134,6 @@ public final class ClientSupport {
     UserObjectCodec next = codec.forLoader(loader);
     next.useStore(shared.storeOf(next));
     server.replace(classPath);
-    submitters.setProgram(restrictTo(classPath, next), originOf(classPath));
+    submitters.setProgram(restrictTo(classPath, next), originOf(classPath), newStaticCheck());
   }
 }

@@ -95,23 +95,15 @@ public final class JobReporter {
     }
   }
 
-  /**
-   * Like {@link #notice}, for a probable mistake.
-   *
-   * @param forwarded whether the caller is a task whose standard error reaches its program
-   */
-  public void warn(String text, boolean forwarded) {
-    if (worker && !forwarded) {
+  /** Prints or logs a warning, unless it was the previous one of this method. */
+  public void warnOnce(String text) {
+    if (text.equals(lastWarning.getAndSet(text))) {
+      return;
+    }
+    if (worker) {
       LOG.warn("{}", text);
     } else {
       print("warning: " + text);
-    }
-  }
-
-  /** Prints or logs a warning, unless it was the previous one of this method. */
-  public void warnOnce(String text) {
-    if (!text.equals(lastWarning.getAndSet(text))) {
-      warn(text, false);
     }
   }
 

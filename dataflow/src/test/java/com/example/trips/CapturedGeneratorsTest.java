@@ -1,13 +1,16 @@
-package io.cusinart.dataflow;
+package com.example.trips;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.dataflow.Dataset;
 import io.cusinart.testkit.junit.ClusterExtension;
 import io.cusinart.testkit.junit.LocalClusterExtension;
 import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.LongAdder;
@@ -17,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Functions of datasets that capture a generator or an atomic. */
+/** Functions of datasets whose code is wrong on copies, in a package that is a program's. */
 @Tag("cluster")
 final class CapturedGeneratorsTest {
 
@@ -45,7 +48,7 @@ final class CapturedGeneratorsTest {
             Dataset.read(engine, List.of(1, 2), (n, _) -> Stream.of(random.nextInt(n))))) {
       assertThatThrownBy(each::toList)
           .isInstanceOf(RuntimeFailure.Invalid.class)
-          .hasMessageContaining("captures a java.util.Random");
+          .hasMessageContainingAll("draws from", "Random", "CapturedGeneratorsTest.java:");
     }
   }
 
@@ -58,7 +61,17 @@ final class CapturedGeneratorsTest {
               calls.increment();
               return a + b;
             }))
-        .hasMessageContaining("captures a java.util.concurrent.atomic.LongAdder");
+        .hasMessageContaining("only writes to the captured LongAdder calls");
+  }
+
+  @Test
+  void collectionMayBeWrittenOnlyIfItIsAlsoRead() {
+    var found = new ArrayList<Integer>();
+    var seen = new HashSet<Integer>();
+
+    assertThatThrownBy(() -> numbers.map(n -> found.add(n) ? n : 0).count())
+        .hasMessageContaining("only writes to the captured ArrayList found");
+    assertThat(numbers.filter(seen::add).count()).isEqualTo(4);
   }
 
   @Test
