@@ -3,7 +3,6 @@ package io.cusinart.files;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.files.internal.objects.ContentStream;
 import io.cusinart.files.internal.text.ObjectRanges;
-import io.cusinart.files.internal.text.SplitSelection;
 import io.cusinart.files.internal.text.SplitText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -115,18 +114,17 @@ public interface ObjectStore {
    */
   ObjectInfo write(String bucket, String key, long offset, ByteBuffer source);
 
-  /**
-   * Divides all objects whose keys begin with a prefix into splits of at most 16 MiB. An object
-   * whose key ends in {@code .gz} is one split, and an empty one has none. Logs a warning if there
-   * is no split, or if hidden files are included, which {@link SplitOptions#ofPrefix} leaves out.
-   */
-  List<Split> splits(String bucket, String prefix);
-
-  /** Divides the objects that the options select, and otherwise works as with a prefix. */
-  default List<Split> splits(String bucket, SplitOptions options) {
-    var selection = new SplitSelection(options);
-    return selection.select(splits(bucket, selection.prefix()));
+  /** Divides the objects that {@link SplitOptions#ofPrefix} selects, which omits hidden files. */
+  default List<Split> splits(String bucket, String prefix) {
+    return splits(bucket, SplitOptions.ofPrefix(prefix));
   }
+
+  /**
+   * Divides the objects that the options select into splits of at most 16 MiB. An object whose key
+   * ends in {@code .gz} is one split, and an empty one has none. Logs a warning if there is no
+   * split.
+   */
+  List<Split> splits(String bucket, SplitOptions options);
 
   /** Returns the lines of a split as {@link #lines(Split, Charset)} does for UTF-8. */
   Stream<String> lines(Split split);

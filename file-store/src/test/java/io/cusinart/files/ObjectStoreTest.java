@@ -172,7 +172,7 @@ final class ObjectStoreTest extends ClientOfTwoNodes {
     assertThat(store.splits(B, "few/*")).isEmpty();
     assertThat(store.splits(B, SplitOptions.ofGlob("few/*"))).isEmpty();
     assertThat(store.splits(B, SplitOptions.ofGlob("few/*.csv"))).isEmpty();
-    assertThat(store.splits(B, "few/")).hasSize(1);
+    assertThat(store.splits(B, "few/_SUCCESS")).hasSize(1);
 
     assertThat(log.lines())
         .satisfiesExactly(
@@ -182,19 +182,15 @@ final class ObjectStoreTest extends ClientOfTwoNodes {
   }
 
   @Test
-  void onlyAPlainPrefixWarnsOfHiddenFiles() {
+  void prefixSkipsTheHiddenFilesThatItDoesNotName() {
     store.put(B, "edited/may.csv", new byte[1]);
     store.put(B, "edited/.saved/may.csv", new byte[1]);
 
     assertThat(store.splits(B, SplitOptions.ofPrefix("edited/"))).hasSize(1);
     assertThat(store.splits(B, SplitOptions.ofPrefix("edited/").withHiddenFiles())).hasSize(2);
     assertThat(store.splits(B, "edited/.saved/")).hasSize(1);
+    assertThat(store.splits(B, "edited/")).extracting(Split::key).containsExactly("edited/may.csv");
     assertThat(warningsOf("edited/")).isEmpty();
-    assertThat(store.splits(B, "edited/")).hasSize(2).isEqualTo(store.splits(B, "edited/"));
-    assertThat(warningsOf("edited/"))
-        .singleElement()
-        .asString()
-        .contains("[edited/.saved/may.csv]", "SplitOptions.ofPrefix");
   }
 
   @Test

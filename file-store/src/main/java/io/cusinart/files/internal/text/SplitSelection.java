@@ -5,7 +5,6 @@ import io.cusinart.files.Split;
 import io.cusinart.files.SplitOptions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,20 +79,6 @@ public final class SplitSelection {
         shown(options.glob()),
         all.getFirst().bucket(),
         reason);
-  }
-
-  /** Returns a warning if the splits of a prefix include hidden files that it does not name. */
-  public static Optional<InputWarning> checkForHiddenFiles(
-      String bucket, String prefix, List<Split> splits) {
-    return splits.stream()
-        .map(Split::key)
-        .filter(key -> HIDDEN.matcher(key).find(prefix.length()))
-        .findFirst()
-        .map(key ->
-            new InputWarning(
-                "hidden " + bucket + "/" + prefix,
-                "The prefix [%s] includes hidden files in the bucket [%s], such as [%s]; use SplitOptions.ofPrefix to leave them out, or its withHiddenFiles to read them"
-                    .formatted(shown(prefix), bucket, shown(key))));
   }
 
   /** Warns that a job will have no input. */

@@ -69,8 +69,6 @@ final class SplitSelectionTest {
 
     assertThat(select(ofPrefix(""), keys)).containsExactly(keys);
     assertThat(select(ofGlob("**.html"), keys)).hasSize(keys.length - 1);
-    List<Split> all = Stream.of(keys).map(key -> split(key, 0, 1)).toList();
-    assertThat(SplitSelection.checkForHiddenFiles("b", "", all)).isEmpty();
   }
 
   @ParameterizedTest
