@@ -127,6 +127,9 @@ public sealed interface Outcome<O> {
   }
 
   private static String describeNode(Receipt receipt) {
+    if (TimeoutPlaces.waitedForTells(receipt)) {
+      return "";
+    }
     return receipt.attempts().reversed().stream()
         .filter(attempt -> attempt.end() == Receipt.End.CANCELLED)
         .map(attempt -> ", or check node " + attempt.node() + ", which had the task")

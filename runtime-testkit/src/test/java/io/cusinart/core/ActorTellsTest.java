@@ -104,6 +104,34 @@ final class ActorTellsTest {
   }
 
   @Test
+  void taskThatTimesOutWhileItsTellsWaitNamesTheActorButAnAskDoesNotWait() {
+    try (var busy = engine.spawn(Player::new, FIRST)) {
+      busy.tell(_ -> Stages.join(event("export ends")));
+      DistributedComputation<Integer, Integer> tell =
+          (input, _) -> {
+            busy.tell(each -> each.count += 100);
+            return input;
+          };
+      DistributedComputation<Integer, Integer> ask =
+          (input, _) -> {
+            var _ = busy.ask(each -> each.count++);
+            return input;
+          };
+      Options brief = ON_SECOND.withTimeout(Duration.ofSeconds(3));
+      try {
+        assertThat(engine.mapAll(ask, numbers(3), ON_SECOND)).hasSize(3);
+        assertThatThrownBy(() -> engine.mapAll(tell, numbers(1), brief))
+            .hasMessageContaining(
+                "at its end, waiting for its tells to the actor Player on local-1")
+            .hasMessageNotContaining("check node");
+      } finally {
+        event("export ends").complete(true);
+      }
+      awaitCount(busy, 103);
+    }
+  }
+
+  @Test
   void tokenPassesMoreOftenThanTasksMayBeNested() {
     try (var one = engine.spawn(Player::new, FIRST);
         var other = engine.spawn(Player::new, SECOND)) {

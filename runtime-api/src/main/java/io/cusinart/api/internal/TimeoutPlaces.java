@@ -5,6 +5,7 @@ import io.cusinart.api.TaskId;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.WeakHashMap;
 
 /**
@@ -13,6 +14,9 @@ import java.util.WeakHashMap;
  * be read only with the same declaration. Thread-safe.
  */
 public final class TimeoutPlaces {
+
+  /** The text between a line and the actor for which the task's tells wait. */
+  public static final String TELLS_WAIT = ", waiting for its tells to ";
 
   private record Place(TaskId task, String line) {}
 
@@ -26,12 +30,21 @@ public final class TimeoutPlaces {
     PLACES.put(attempt, new Place(task, line));
   }
 
-  /** Returns the end of a message that tells where a task was; empty if that is unknown. */
-  public static String describe(Receipt receipt) {
+  /** Tests if a task has timed out while it waited for its tells. */
+  public static boolean waitedForTells(Receipt receipt) {
+    return find(receipt).filter(place -> place.line().contains(TELLS_WAIT)).isPresent();
+  }
+
+  private static Optional<Place> find(Receipt receipt) {
     return receipt.attempts().reversed().stream()
         .map(PLACES::get)
         .filter(Objects::nonNull)
-        .findFirst()
+        .findFirst();
+  }
+
+  /** Returns the end of a message that tells where a task was; empty if that is unknown. */
+  public static String describe(Receipt receipt) {
+    return find(receipt)
         .map(place ->
             "; %s was at %s"
                 .formatted(

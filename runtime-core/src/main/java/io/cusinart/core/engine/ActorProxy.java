@@ -110,9 +110,9 @@ final class ActorProxy implements SpawnedHandle.Proxy {
 
   private CompletionStage<@Nullable Object> tell(byte[] bytes) {
     ActorTasks.Context context = node.tasks.captureContextOfCall(false);
-    node.admit(sender);
     Tells known = node.tellsOfCaller(key.codec());
     Tells tells = known == null ? new Tells() : known;
+    tells.waitFor(sender, () -> node.admit(sender));
     sender.add(new QueuedCall(bytes, context, null, tells.add(sender)));
     if (known == null) {
       // The task for which this thread works is unknown, and could not wait for the tell.

@@ -61,6 +61,11 @@ final class CallSender implements Tells.Receiver {
     return id;
   }
 
+  @Override
+  public String describe() {
+    return location.address().toString();
+  }
+
   /** Tests if the batch in flight has had no reply for a while. */
   boolean isStalled() {
     return stalledBatch() != null;

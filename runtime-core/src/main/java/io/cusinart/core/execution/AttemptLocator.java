@@ -1,6 +1,7 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.TaskId;
+import io.cusinart.api.internal.TimeoutPlaces;
 import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.context.ActorHeader;
@@ -9,6 +10,7 @@ import io.cusinart.core.serialization.exceptions.ProgramLines;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +47,20 @@ final class AttemptLocator {
     if (child.isPresent()) {
       child.get().locator().accept(timedOut);
     } else {
-      view.thread().ifPresent(thread -> report(BodyFrames.of(thread, MAX_FRAMES), timedOut));
+      view.thread().ifPresent(thread -> report(framesOf(thread), timedOut));
     }
+  }
+
+  /** A wait for tells becomes the innermost frame, which submitters show as the task's line. */
+  private List<String> framesOf(Thread thread) {
+    Optional<String> actor = attempt.body().views.describeAwaitedActor();
+    List<String> frames = BodyFrames.of(thread, MAX_FRAMES);
+    if (actor.isEmpty()) {
+      return frames;
+    }
+    String line = ProgramLines.find(frames).orElse("its end");
+    return Stream.concat(Stream.of(line + TimeoutPlaces.TELLS_WAIT + actor.get()), frames.stream())
+        .toList();
   }
 
   /** Reports the frames of the element that runs now. */

@@ -99,6 +99,11 @@ public final class AttemptScopes implements Registration {
     return known != null ? known : owner.createTells();
   }
 
+  /** Describes the actor for which the tells of the attempt's thread wait now, if any. */
+  Optional<String> describeAwaitedActor() {
+    return Optional.ofNullable(owner.tells).flatMap(Tells::describeAwaited);
+  }
+
   private synchronized Tells createTells() {
     Tells known = tells;
     if (known == null) {

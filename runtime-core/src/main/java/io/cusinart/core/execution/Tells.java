@@ -27,6 +27,9 @@ public final class Tells {
     /** Returns the id of the actor. */
     UUID id();
 
+    /** Returns a text such as {@code the actor Journal on node-1}. */
+    String describe();
+
     /** Tests if a reply is overdue because the actor waits, possibly for the sender. */
     boolean isBlocked();
 
@@ -43,6 +46,9 @@ public final class Tells {
 
   private volatile boolean empty = true;
   private volatile boolean closed;
+
+  /** The actor for which the sender waits. With several threads, it is that of the latest wait. */
+  private volatile @Nullable Receiver awaited;
 
   /** Creates the tells of a sender that may live for long, so that each failure is also printed. */
   public Tells() {
@@ -66,6 +72,21 @@ public final class Tells {
     stream.sent++;
     empty = false;
     return stream;
+  }
+
+  /** Runs an action that may wait until an actor has caught up with its calls. */
+  public void waitFor(Receiver receiver, Runnable action) {
+    awaited = receiver;
+    try {
+      action.run();
+    } finally {
+      awaited = null;
+    }
+  }
+
+  /** Describes the actor for which the sender waits now, if any. */
+  Optional<String> describeAwaited() {
+    return Optional.ofNullable(awaited).map(Receiver::describe);
   }
 
   /** Returns the tells to an actor so far; null if all have run, or were reported. */
@@ -148,7 +169,7 @@ public final class Tells {
     }
     body.releaseSlot();
     try {
-      awaitOver(stream, mark.sent, cautious, body);
+      waitFor(stream.receiver, () -> awaitOver(stream, mark.sent, cautious, body));
     } finally {
       body.reclaimSlot();
     }
@@ -221,9 +242,9 @@ public final class Tells {
       }
     }
 
-    private boolean isOver(long awaited, boolean cautious) {
+    private boolean isOver(long count, boolean cautious) {
       synchronized (Tells.this) {
-        return answered >= awaited || (cautious && receiver.isBlocked());
+        return answered >= count || (cautious && receiver.isBlocked());
       }
     }
 
