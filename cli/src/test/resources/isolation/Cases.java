@@ -172,6 +172,13 @@ class Cases {
     var once = Options.DEFAULT.withDelivery(Delivery.effectivelyOnce(UUID.randomUUID().toString()));
     DistributedComputation<Integer, Integer> same = (input, _) -> input;
     IO.println("once: " + engine.submit(same, 1, once).join() + " " + engine.submit(same, 2, once).join());
+    String run = UUID.randomUUID().toString();
+    engine.mapAll(same, List.of(1, 2), JobOptions.named("first").withKeys(input -> run + input));
+    try {
+      engine.mapAll(same, List.of(1, 2), JobOptions.named("second").withKeys(input -> run + input));
+    } catch (RuntimeFailure.Invalid refused) {
+      IO.println("other job: " + refused.getMessage().contains("a result of the job [first]"));
+    }
   }
 
   static void stores(Cusinart client) {

@@ -30,7 +30,8 @@ final class IsolationIT {
           "kept: 100000 100000",
           "nested: [7, 7, 7, 7, 7, 7] 11",
           "dataset: [0=16668333, 1=16661667, 2=16665000]",
-          "once: 1 1");
+          "once: 1 1",
+          "other job: true");
 
   /** With two children, nested tasks must run beside the tasks that wait for them. */
   private static final String TWO_CHILDREN =

@@ -74,8 +74,8 @@ final class JobsIT extends CommandFixture {
         if (args[1].equals("large")) {
           client.engine().mapAll(new Zeros(), Collections.nCopies(60, 500_000), job);
         } else {
-          client.engine().mapAll(new Zeros(), lengths(3), keyed("first", "p/"));
-          client.engine().mapAll(new Zeros(), lengths(5), keyed("second", "p/"));
+          client.engine().mapAll(new Zeros(), lengths(3), keyed("zeros", "p/"));
+          client.engine().mapAll(new Zeros(), lengths(5), keyed("zeros", "p/"));
           client.engine().mapAll(new Waits(), announcingTheEnd(lengths(50)), job);
         }
       }
@@ -147,22 +147,22 @@ final class JobsIT extends CommandFixture {
     assertThat(program.awaitExit(TIMEOUT)).isEqualTo(143);
     INTERRUPTED.await();
     assertThat(String.join("\n", program.lines()))
-        .contains("job [second] reused 3 of its 5 results", "tasks cancelled: 50", "leaving")
-        .doesNotContain("job [first]");
+        .contains("job [zeros] reused 3 of its 5 results", "tasks cancelled: 50", "leaving")
+        .containsOnlyOnce("job [zeros]");
     assertThat(run("jobs", at)).as(err).isZero();
     assertThat(out).containsPattern("cancelled +0 +0 +50 .* endless");
   }
 
   @Test
   void jobReusesStoredResultsUntilTheyAreDeleted() {
-    worker.engine().mapAll(new Zeros(), lengths(120), keyed("old", "sweep/"));
+    worker.engine().mapAll(new Zeros(), lengths(120), keyed("sweep", "sweep/"));
 
     assertThat(run("results", "delete", "--prefix", "sweep/11", at)).as(err).isZero();
     assertThat(out.lines()).containsExactly("results deleted: 11");
-    worker.engine().mapAll(new Zeros(), lengths(120), keyed("resumed", "sweep/"));
+    worker.engine().mapAll(new Zeros(), lengths(120), keyed("sweep", "sweep/"));
 
     assertThat(run("jobs", at)).as(err).isZero();
-    assertThat(out).containsPattern("- +0 .* old").containsPattern("- +109 .* resumed");
+    assertThat(out).containsPattern("- +0 .* sweep").containsPattern("- +109 .* sweep");
   }
 
   @Test

@@ -77,6 +77,9 @@ public final class JobOptions {
    * result are not computed again. If the delivery of the tasks is {@code effectivelyOnce(prefix)},
    * the key of an input is the prefix, a slash, and the result of the function.
    *
+   * <p>A result is stored with the job's {@linkplain #named name}. An input whose key has the
+   * result of a job with another name fails with {@link RuntimeFailure.Invalid}.
+   *
    * <p>When a job that has reused results ends, a client says so on standard error, and a worker in
    * its log. Single tasks with keys are counted together when the program closes its node.
    *

@@ -2,6 +2,7 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.context.NamedJobHeader;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -87,6 +88,15 @@ public final class BodyThreads {
    */
   public static void requireFinished() {
     scopesOfCaller().ifPresent(scopes -> scopes.onTaskEnd(true));
+  }
+
+  /**
+   * Returns the name that a program has given to the job with keys of the calling thread's task.
+   */
+  public static Optional<String> keyedJobOfCaller() {
+    return caller() instanceof TaskAttempt attempt
+        ? NamedJobHeader.nameIn(attempt.task().originOrNone().headers())
+        : Optional.empty();
   }
 
   static Optional<AttemptScopes> scopesOfCaller() {

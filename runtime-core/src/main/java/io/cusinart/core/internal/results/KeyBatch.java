@@ -3,7 +3,6 @@ package io.cusinart.core.internal.results;
 import io.cusinart.api.Stages;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.execution.PipelinedBatch;
-import io.cusinart.core.execution.ReusedResult;
 import io.cusinart.core.services.Registration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,7 +78,7 @@ final class KeyBatch implements Registration {
     }
 
     @Override
-    public Optional<ReusedResult> findOrClaim() {
+    public Optional<Object> findOrClaim() {
       Optional<byte[]> stored = acquire();
       if (stored.isPresent()) {
         unconfirmedBytes += stored.get().length;

@@ -8,7 +8,6 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.PipelinedBatch;
-import io.cusinart.core.execution.ReusedResult;
 import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.support.exit.ExitTrap;
 import java.time.Duration;
@@ -71,7 +70,7 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
   private Object findOrCompute(KeyedInput<I> keyed, TaskContext task, ResultCalls calls)
       throws Exception {
     try {
-      Optional<ReusedResult> stored = calls.findOrClaim();
+      Optional<Object> stored = calls.findOrClaim();
       if (stored.isPresent()) {
         return stored.get();
       }

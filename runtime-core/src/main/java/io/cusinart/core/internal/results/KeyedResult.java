@@ -5,6 +5,7 @@ import io.cusinart.api.ResultStore;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.api.TaskContext;
+import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.ReusedResult;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
@@ -21,8 +22,13 @@ final class KeyedResult implements ResultCalls {
   private static final String TIME_TO_LIVE = "cusinart.results.time-to-live";
   private static final Duration DEFAULT_TIME_TO_LIVE = Duration.ofDays(1);
 
-  /** The result store of a task's worker. Thread-safe. */
-  record Store(ResultStore results, KernelServices node, Duration timeToLive) {
+  /**
+   * The result store of a task's worker. Thread-safe.
+   *
+   * @param job the name of the task's job, if its program has given it one
+   */
+  record Store(
+      ResultStore results, KernelServices node, Duration timeToLive, Optional<String> job) {
 
     /** Returns the store, which may have to be opened first. Blocks. */
     static Store of(TaskContext task) {
@@ -32,7 +38,8 @@ final class KeyedResult implements ResultCalls {
       return new Store(
           results,
           node,
-          config.hasPath(TIME_TO_LIVE) ? config.getDuration(TIME_TO_LIVE) : DEFAULT_TIME_TO_LIVE);
+          config.hasPath(TIME_TO_LIVE) ? config.getDuration(TIME_TO_LIVE) : DEFAULT_TIME_TO_LIVE,
+          BodyThreads.keyedJobOfCaller());
     }
   }
 
@@ -61,7 +68,7 @@ final class KeyedResult implements ResultCalls {
   }
 
   @Override
-  public Optional<ReusedResult> findOrClaim() {
+  public Optional<Object> findOrClaim() {
     return acquire().map(this::decode);
   }
 
@@ -130,13 +137,29 @@ final class KeyedResult implements ResultCalls {
     });
   }
 
+  /** Returns the bytes to store. Blocks if the store has only just started. */
   byte[] encode(@Nullable Object result) {
-    return store.node().objects().encode(result);
+    byte[] value = store.node().objects().encode(result);
+    return store
+        .job()
+        .filter(_ -> acceptsNames())
+        .map(job -> NamedResults.join(job, value))
+        .orElse(value);
   }
 
-  ReusedResult decode(byte[] stored) {
+  private boolean acceptsNames() {
+    return store.results() instanceof ResultClaims claims
+        && KeyedComputation.withRetries(task, () -> false, claims::acceptsNames);
+  }
+
+  /** Returns a {@link ReusedResult}, or a {@link StoreFailure} if another job has stored it. */
+  Object decode(byte[] stored) {
+    Optional<String> owner = NamedResults.jobOf(stored);
+    if (owner.isPresent() && store.job().isPresent() && !owner.equals(store.job())) {
+      return StoreFailure.ofOtherJob(key, owner.get(), store.job().get());
+    }
     try {
-      return new ReusedResult(store.node().objects().decode(stored));
+      return new ReusedResult(store.node().objects().decode(NamedResults.valueOf(stored)));
     } catch (RuntimeFailure.Invalid unreadable) {
       throw new RuntimeFailure.Invalid(
           "its stored result cannot be read (%s); if the result's class has changed, use another key than [%s], or run `cusinart results delete`"

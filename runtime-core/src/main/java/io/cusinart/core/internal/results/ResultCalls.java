@@ -7,8 +7,11 @@ import org.jspecify.annotations.Nullable;
 /** The calls to the result store around one run of a task with a key. Used by its thread. */
 interface ResultCalls {
 
-  /** Returns the stored result, or empty when this attempt is to compute it. Blocks. */
-  Optional<ReusedResult> findOrClaim();
+  /**
+   * Returns the stored {@link ReusedResult}, or a {@link StoreFailure} if it belongs to another
+   * job; empty when this attempt is to compute the result. Blocks.
+   */
+  Optional<Object> findOrClaim();
 
   /** Stores a result unless the key has one, and returns what the task is to return. May block. */
   @Nullable Object store(@Nullable Object result);

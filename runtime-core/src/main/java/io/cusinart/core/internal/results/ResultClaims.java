@@ -2,6 +2,7 @@ package io.cusinart.core.internal.results;
 
 import io.cusinart.api.ResultStore;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,11 @@ public interface ResultClaims {
   /** Tests if the shard of this key has lost its majority, so that a claim will have to wait. */
   default boolean lacksQuorum(String key) {
     return false;
+  }
+
+  /** Completes with true if all workers can read {@link NamedResults}, which is permanent. */
+  default CompletionStage<Boolean> acceptsNames() {
+    return CompletableFuture.completedStage(false);
   }
 
   /** Records that a holder's node has left, so that nobody here waits for its other claims. */

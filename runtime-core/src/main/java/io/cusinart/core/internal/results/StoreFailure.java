@@ -3,6 +3,7 @@ package io.cusinart.core.internal.results;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.internal.ControlCharacters;
 import java.time.Duration;
 
 /**
@@ -24,6 +25,15 @@ public record StoreFailure(boolean ran, boolean permanent, String message) {
                 ? "the task with the key [%s] has run, but the result store has not confirmed its result: %s"
                 : "the result store cannot look up the key [%s]: %s")
             .formatted(key, cause.getMessage()));
+  }
+
+  static StoreFailure ofOtherJob(String key, String owner, String job) {
+    return new StoreFailure(
+        false,
+        true,
+        ControlCharacters.toLine(
+            "the job [%s] has found a result of the job [%s] under the key [%s]; give each job its own keys, or use the same name to resume a job"
+                .formatted(job, owner, key)));
   }
 
   /** Returns the outcome of the task, which is a rejection only if no attempt can have run it. */

@@ -37,9 +37,9 @@ public final class ContextHeaders {
 
   /** Returns the headers that nested tasks inherit. */
   public static Map<String, String> inherited(Map<String, String> headers) {
+    Map<String, String> others = NamedJobHeader.removeFrom(JobInput.removeFrom(headers));
     return IsolationHeaders.inherited(
-        TimeFormatHeader.removeFrom(
-            IndependenceHeader.removeFrom(ActorHeader.removeFrom(JobInput.removeFrom(headers)))));
+        TimeFormatHeader.removeFrom(IndependenceHeader.removeFrom(ActorHeader.removeFrom(others))));
   }
 
   /** Returns the headers of the propagators, without those of the runtime. */

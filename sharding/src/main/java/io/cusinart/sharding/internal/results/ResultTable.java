@@ -37,8 +37,8 @@ final class ResultTable implements ReplicatedStateMachine {
   /** The first byte of a reply that continues with the holder of a claim. */
   private static final byte CLAIMED = 2;
 
-  /** The version of the commands that has introduced {@link ClaimTable.Claim}. */
-  static final int CLAIM_VERSION = 2;
+  /** The version of the commands whose results may begin with the name of a job. */
+  static final int NAMES_VERSION = 3;
 
   /** The version of a snapshot without claims. */
   private static final int PLAIN_SNAPSHOT_VERSION = 1;

@@ -4,11 +4,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.JobOptions;
 import io.cusinart.api.ResultStore;
 import io.cusinart.api.Stages;
+import io.cusinart.api.TaskContext;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.Fuzz;
 import io.cusinart.core.internal.results.Claimant;
+import io.cusinart.core.internal.results.NamedResults;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.sharding.ReleasedData;
 import java.io.ByteArrayInputStream;
@@ -16,6 +20,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +66,49 @@ final class ResultFormatsTest {
       assertThat(Stages.join(store.deleteByPrefix("v1/text/"))).isEqualTo(3);
       assertThat(find(store, "v1/record/1")).isPresent();
     }
+  }
+
+  /** The job "convert" has stored a text and null. These bytes never change. */
+  @Test
+  void resultsWithTheNameOfTheirJobAreReadAndWritten() {
+    List<String> samples = List.of("000007636f6e766572740566697273f4", "000007636f6e7665727400");
+    try (var cluster = Cusinart.local(1)) {
+      ResultStore store = cluster.service(ResultStore.class);
+      JobOptions job = JobOptions.named("convert").withKeys((String key) -> key);
+      cluster.engine().mapAll(new TextOrNull("first"), List.of("new/0", "new/1"), job);
+      for (int i = 0; i < samples.size(); i++) {
+        byte[] sample = HexFormat.of().parseHex(samples.get(i));
+        assertThat(find(store, "new/" + i).orElseThrow())
+            .asHexString()
+            .isEqualToIgnoringCase(samples.get(i));
+        var _ = Stages.join(store.putIfAbsent("old/" + i, sample, DAY));
+      }
+
+      assertThat(cluster.engine().mapAll(new TextOrNull("second"), List.of("old/0", "old/1"), job))
+          .containsExactly("first", null);
+    }
+  }
+
+  private record TextOrNull(String text) implements DistributedComputation<String, String> {
+    @Override
+    @SuppressWarnings("NullAway") // A result may be null.
+    public String execute(String key, TaskContext task) {
+      return key.endsWith("0") ? text : null;
+    }
+  }
+
+  @Test
+  void anyBytesAreSplitIntoANameAndAValue() throws InterruptedException {
+    Fuzz.of(
+            "named results",
+            Stream.of(HexFormat.of().parseHex("000007636f6e7665727400")),
+            IllegalArgumentException.class,
+            input -> {
+              assertThat(NamedResults.valueOf(input)).hasSize(NamedResults.valueBytesOf(input));
+              assertThat(NamedResults.jobOf(input).isPresent())
+                  .isEqualTo(NamedResults.valueBytesOf(input) < input.length);
+            })
+        .repeatably(3_000);
   }
 
   @Test

@@ -195,6 +195,25 @@ final class ShardedResultStoreTest {
   }
 
   @Test
+  void namesAreAcceptedOnlyWhenTheLastWorkerWasUpgraded() {
+    var cluster = new SimulatedCluster(3, 1);
+    var store = (ResultClaims) open(cluster.node(1).services());
+    var _ = open(cluster.node(2).services());
+    var _ =
+        RaftShards.openNamed(
+            cluster.node(3).services(), "results", ShardedResultStore.LAYOUT, ResultTable::new, 2);
+    assertThat(cluster.await(store.acceptsNames())).isFalse();
+
+    cluster.node(3).kill();
+    cluster.advance(Duration.ofSeconds(10));
+    assertThat(cluster.await(store.acceptsNames())).isFalse();
+
+    var _ = open(cluster.node(3).start());
+    cluster.advance(Duration.ofSeconds(10));
+    assertThat(cluster.await(store.acceptsNames())).isTrue();
+  }
+
+  @Test
   void storeAtVersionZeroTakesClaimsAndDeletionsAlthoughANodeNeverReturns() {
     var cluster = new SimulatedCluster(3, 1);
     for (SimulatedNode each : cluster.nodes()) {
