@@ -48,6 +48,55 @@ final class PassedValuesIT {
   }
 
   @Test
+  void propertyOfTheJdkTakesEffectInAChildAndIsRefusedInAWorker() throws IOException {
+    Path source =
+        Files.writeString(
+            directory.resolve("Zones.java"),
+            """
+            import io.cusinart.api.*;
+
+            void main() {
+              DistributedComputation<Integer, String> reading = (_, _) ->
+                  ZoneId.systemDefault() + " %.1f ".formatted(1.5)
+                      + System.class.getMethod("getProperty", String.class).invoke(null, "shop.vat") + " "
+                      + System.class.getMethod("getenv", String.class).invoke(null, "SHOP_REGION") + " "
+                      + System.getProperty("pekko.loglevel");
+              try (var cluster = io.cusinart.core.Cusinart.connect()) {
+                IO.println(cluster.engine().submit(DistributedComputation.isolated(reading), 0).join());
+                try {
+                  cluster.engine().mapAll(reading, List.of(1, 2, 3));
+                } catch (RuntimeException refused) {
+                  IO.println(refused.getMessage());
+                }
+              }
+            }
+            """);
+    try (var _ =
+            new UpProcess(
+                directory,
+                1,
+                "",
+                "--no-dashboard",
+                "--jvm-option=-Duser.timezone=UTC",
+                "--jvm-option=-Duser.language=en",
+                "--jvm-option=-Duser.language.format=en");
+        var group = ProcessGroup.open()) {
+      JavaCommand command =
+          submit(
+              19,
+              "eu",
+              "-Duser.timezone=Asia/Tokyo",
+              "-Duser.language=de",
+              "-Dpekko.loglevel=ERROR",
+              "" + source);
+
+      assertThat(linesOf(group.start(command)))
+          .contains("Asia/Tokyo 1,5 19 eu ERROR")
+          .anyMatch(line -> line.contains("-Duser.language cannot take effect in a worker"));
+    }
+  }
+
+  @Test
   void everyKindOfTaskSeesTheValuesOfItsOwnProgram() throws IOException {
     Path resume = directory.resolve("resume");
     try (var _ =

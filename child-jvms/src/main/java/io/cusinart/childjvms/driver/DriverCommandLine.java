@@ -1,18 +1,16 @@
 package io.cusinart.childjvms.driver;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.cusinart.childjvms.ArgumentFile.requireEncodable;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.childjvms.ArgumentFile;
 import io.cusinart.childjvms.CommandJvm;
 import io.cusinart.childjvms.JvmTuning;
 import io.cusinart.core.joining.client.ClientSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -94,27 +92,8 @@ record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
     if (properties.isEmpty()) {
       return List.of();
     }
-    properties.forEach((name, value) -> {
-      requireEncodable(name + value, "the property " + name);
-      if (value.indexOf(0) >= 0) {
-        throw new RuntimeFailure.Invalid("the property %s must not contain NUL".formatted(name));
-      }
-    });
-    Files.createFile(
-        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.write(
-        file, definitions(properties).stream().map(DriverCommandLine::quote).toList(), charset());
-    return List.of("@" + file, "-D" + DriverProtocol.OPTIONS_FILE + "=" + file);
-  }
-
-  private static String quote(String option) {
-    String escaped =
-        option
-            .replace("\\", "\\\\")
-            .replace("\"", "\\\"")
-            .replace("\n", "\\n")
-            .replace("\r", "\\r");
-    return '"' + escaped + '"';
+    return List.of(
+        ArgumentFile.write(properties, file), "-D" + DriverProtocol.OPTIONS_FILE + "=" + file);
   }
 
   /** Returns the properties that a program cannot change, because they depend on its worker. */
@@ -147,20 +126,5 @@ record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
     return Stream.of(System.getProperty("java.class.path", "").split(File.pathSeparator))
         .map(entry -> Path.of(entry).toAbsolutePath().toString())
         .collect(Collectors.joining(File.pathSeparator));
-  }
-
-  /** Returns the encoding of command lines, argument files and file names. */
-  private static Charset charset() {
-    return Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), UTF_8);
-  }
-
-  /** The JDK would silently replace the characters that the worker's locale lacks. */
-  static void requireEncodable(String text, String subject) {
-    Charset charset = charset();
-    if (!charset.newEncoder().canEncode(text)) {
-      throw new RuntimeFailure.Invalid(
-          "%s has characters that the worker's encoding %s lacks; start the worker with LC_ALL=C.UTF-8"
-              .formatted(subject, charset));
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.cusinart.childjvms.driver;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.childjvms.ArgumentFile;
 import io.cusinart.core.code.CodeFile;
 import io.cusinart.core.storage.datadir.TemporaryDirectory;
 import java.io.IOException;
@@ -122,7 +123,7 @@ final class HostedProgram {
   List<Path> install(ProgramLaunch launch) throws IOException {
     launch
         .files()
-        .forEach(file -> DriverCommandLine.requireEncodable(file.name(), "the name of a file"));
+        .forEach(file -> ArgumentFile.requireEncodable(file.name(), "the name of a file"));
     uploads.pin(launch.classPath());
     synchronized (this) {
       classPath = launch.classPath();

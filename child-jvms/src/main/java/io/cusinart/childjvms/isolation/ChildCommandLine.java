@@ -3,11 +3,13 @@ package io.cusinart.childjvms.isolation;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
+import io.cusinart.childjvms.ArgumentFile;
 import io.cusinart.childjvms.CommandJvm;
 import io.cusinart.childjvms.JvmTuning;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.code.BuildClassLoader;
 import io.cusinart.core.code.environment.BuildEnvironment;
+import io.cusinart.core.code.environment.JdkProperties;
 import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.node.programs.ClientSupport;
 import io.cusinart.core.program.ProgramEnvironment;
@@ -58,6 +60,10 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
       Pattern.compile(
           "-D(?=cusinart\\.log\\.|(?!cusinart|config\\.|pekko\\.))([^=]+)=?(.*)", Pattern.DOTALL);
 
+  /** The properties of a program that would configure the child's own client or log. */
+  private static final Pattern RUNTIME_PROPERTY =
+      Pattern.compile("(cusinart|config|pekko|logback|slf4j)\\..*");
+
   private static final List<String> INHERITED_SETTINGS =
       List.of(
           "serialization",
@@ -84,8 +90,14 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
     return node.service(Cusinart.class).self().address();
   }
 
-  /** Starts a child that connects to this socket, and writes to the log of the worker. */
-  Process start(long heapBytes, Path socket) throws IOException {
+  /**
+   * Starts a child that connects to this socket, and writes to the log of the worker. The caller
+   * deletes the folder of the socket, which may get a further file.
+   */
+  Process start(
+      long heapBytes, Path socket, ChildJvms.@Nullable Build build, ProgramEnvironment environment)
+      throws IOException {
+    ProgramEnvironment passed = passedTo(build, environment);
     var words =
         new ArrayList<>(
             JavaCommand.of(ChildMain.class)
@@ -93,7 +105,7 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
                 .withClassPath(classPath())
                 .plusJvmArgs(JvmTuning.forNode(List.of(), List.of()))
                 .withAotCache()
-                .plusJvmArgs(ownOptions().filter(INHERITED_OPTION.asMatchPredicate()).toList())
+                .plusJvmArgs(optionsFor(passed, socket.resolveSibling("options")))
                 .plusJvmArgs("-XX:+UseSerialGC", "-Xmx" + (heapBytes >> 20) + "m")
                 // That collector's loops have no safepoints, and so no lines for a profile.
                 .plusJvmArgs("-XX:+DebugNonSafepoints")
@@ -103,6 +115,7 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
                 .commandLine());
     words.add(1, HostMemory.claimOption(heapBytes));
     var command = new ProcessBuilder(words).inheritIO().redirectInput(new File("/dev/null"));
+    command.environment().putAll(passed.variables());
     command.environment().keySet().removeAll(CommandJvm.OPTION_VARIABLES);
     Process child = command.start();
     // An earlier process may have had the same id.
@@ -113,6 +126,28 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
       // Only Linux can be told to kill the child before its worker when memory runs out.
     }
     return child;
+  }
+
+  /** A build keeps the values of its program, also after that has ended. */
+  private static ProgramEnvironment passedTo(
+      ChildJvms.@Nullable Build build, ProgramEnvironment environment) {
+    return build == null ? environment : BuildEnvironment.of(build.loader()).passed();
+  }
+
+  /** Returns the worker's options, and then those for the program's properties of the JDK. */
+  private static List<String> optionsFor(ProgramEnvironment passed, Path file) throws IOException {
+    var ofJdk = new HashMap<>(passed.properties());
+    ofJdk.keySet().removeIf(name -> !JdkProperties.needsOwnJvm(name));
+    var options =
+        new ArrayList<>(ownOptions().filter(INHERITED_OPTION.asMatchPredicate()).toList());
+    // The worker's locale for formats would take precedence over the program's general one.
+    ofJdk
+        .keySet()
+        .forEach(name -> options.removeIf(each -> each.startsWith("-D" + name + ".format=")));
+    if (!ofJdk.isEmpty()) {
+      options.add(ArgumentFile.write(ofJdk, file));
+    }
+    return options;
   }
 
   /**
@@ -152,6 +187,12 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
         .map(INHERITED_PROPERTY::matcher)
         .filter(Matcher::matches)
         .forEach(each -> properties.put(each.group(1), each.group(2)));
+    ProgramEnvironment passed = passedTo(build, environment);
+    var overlay = new HashMap<String, String>();
+    passed
+        .properties()
+        .forEach((name, value) ->
+            (RUNTIME_PROPERTY.matcher(name).matches() ? overlay : properties).put(name, value));
     Optional<BuildClassLoader> shipped =
         Optional.ofNullable(build).map(each -> (BuildClassLoader) each.loader());
     return new ChildMessage.Setup(
@@ -160,7 +201,7 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
         properties,
         shipped.map(ChildCommandLine::pathsOf).orElse(List.of()),
         shipped.map(BuildClassLoader::serviceTypes).orElse(Set.of()),
-        shipped.map(each -> BuildEnvironment.of(each).passed()).orElse(ProgramEnvironment.EMPTY),
+        new ProgramEnvironment(passed.variables(), overlay),
         environment,
         recordings);
   }

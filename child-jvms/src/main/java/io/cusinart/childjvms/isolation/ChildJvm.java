@@ -141,7 +141,7 @@ final class ChildJvm {
     ChildLink link;
     try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(socket));
-      Process started = commands.start(heapBytes, socket);
+      Process started = commands.start(heapBytes, socket, kind.build(), environment);
       process.complete(started);
       killUnlessDone(ready, START_TIMEOUT);
       var _ = started.onExit().thenRun(() -> closeQuietly(server));

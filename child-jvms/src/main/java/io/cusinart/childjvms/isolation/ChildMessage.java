@@ -16,7 +16,7 @@ sealed interface ChildMessage {
    *
    * @param config the settings that the child takes from its worker
    * @param jars the shipped build; empty if the tasks use the worker's own classes
-   * @param buildEnvironment the values that the program has sent with that build
+   * @param buildEnvironment the values that this build must see, and that the JVM may lack
    * @param recordings as in {@link SetRecordings}
    */
   record Setup(

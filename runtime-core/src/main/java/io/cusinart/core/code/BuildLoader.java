@@ -2,7 +2,6 @@ package io.cusinart.core.code;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.code.environment.BuildEnvironment;
-import io.cusinart.core.code.environment.WorkerProperties;
 import io.cusinart.core.execution.TaskRefusedException;
 import io.cusinart.core.execution.TaskScopes;
 import io.cusinart.core.program.ProgramEnvironment;
@@ -55,7 +54,6 @@ public final class BuildLoader {
   private final CodeStore store;
   private final LoadedBuilds builds = new LoadedBuilds();
   private final BuildRemains remains = new BuildRemains(builds);
-  private final WorkerProperties properties = new WorkerProperties();
 
   /** Completes for each build when it is unloaded, or some time after its program has ended. */
   private final Map<LoadedBuild, CompletableFuture<Boolean>> unloads = new ConcurrentHashMap<>();
@@ -142,7 +140,7 @@ public final class BuildLoader {
               paths,
               worker.loader(),
               ServiceTypes.namesOf(worker.services().get()),
-              new BuildEnvironment(passed, properties));
+              new BuildEnvironment(passed));
     } catch (IOException failed) {
       throw new TaskRefusedException("a jar of the build cannot be opened: " + failed.getMessage());
     }

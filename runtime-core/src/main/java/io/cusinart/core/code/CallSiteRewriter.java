@@ -106,6 +106,7 @@ final class CallSiteRewriter {
                   "defaultOverrides",
                   "systemProperties",
                   "systemEnvironment",
+                  "systemEnvironmentOverrides",
                   "invalidateCaches"),
               Change.REDIRECT_TO_CONFIG),
           new Rule("com/typesafe/config/Config", Set.of("resolve"), Change.REDIRECT_TO_CONFIG),

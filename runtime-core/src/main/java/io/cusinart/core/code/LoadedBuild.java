@@ -1,7 +1,7 @@
 package io.cusinart.core.code;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.code.environment.BuildEnvironment;
-import io.cusinart.core.code.environment.WorkerProperties;
 import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.program.ProgramEnvironment;
@@ -12,6 +12,7 @@ import io.cusinart.core.serialization.UserObjectCodec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -73,17 +74,14 @@ public final class LoadedBuild implements TaskScope.Build {
    *
    * @param own the codec for the classes of the runtime
    * @param serviceTypes see {@link BuildClassLoader#serviceTypes}
-   * @param passed the values that the program has sent with its build
+   * @param passed the values of the program that this JVM may lack
    */
   public static LoadedBuild open(
       List<Path> jars, Set<String> serviceTypes, ProgramEnvironment passed, UserObjectCodec own)
       throws IOException {
     var loader =
         new ShippedClassLoader(
-            jars,
-            LoadedBuild.class.getClassLoader(),
-            serviceTypes,
-            new BuildEnvironment(passed, new WorkerProperties()));
+            jars, LoadedBuild.class.getClassLoader(), serviceTypes, new BuildEnvironment(passed));
     JdkRegistries.register(loader);
     return new LoadedBuild(
         0, List.of(), loader, new TaskCodecs(own.forLoader(loader)), System::nanoTime);
@@ -114,6 +112,14 @@ public final class LoadedBuild implements TaskScope.Build {
 
   ShippedClassLoader shippedLoader() {
     return loader;
+  }
+
+  @Override
+  public void checkProperties() {
+    Optional<String> refusal = loader.environment().refusal();
+    if (refusal.isPresent()) {
+      throw new RuntimeFailure.Invalid(refusal.get());
+    }
   }
 
   @Override

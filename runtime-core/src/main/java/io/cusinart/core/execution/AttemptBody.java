@@ -315,6 +315,10 @@ final class AttemptBody {
     Object computation;
     Object input;
     try {
+      TaskScope.Build build = build();
+      if (build != null) {
+        build.checkProperties();
+      }
       computation = copy.open();
       if (computation instanceof DistributedComputation<?, ?> body
           && task.elements() != null

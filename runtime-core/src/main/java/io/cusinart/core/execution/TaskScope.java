@@ -25,6 +25,9 @@ public record TaskScope(@Nullable Build build, String missingClassAdvice, @Nulla
     /** Returns the class loader of the build. */
     ClassLoader loader();
 
+    /** Throws {@code RuntimeFailure.Invalid} if this JVM would ignore a property of the program. */
+    void checkProperties();
+
     /** Returns the codecs for the classes of the build. */
     TaskCodecs codecs();
 

@@ -4,21 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.code.environment.BuildEnvironment;
-import io.cusinart.core.code.environment.WorkerProperties;
 import io.cusinart.core.program.ProgramEnvironment;
+import java.net.ProxySelector;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which properties and variables the classes of a shipped build get from the JDK. */
 @Tag("cluster")
+@Isolated
 final class BuildEnvironmentTest {
 
   private static final ProgramEnvironment SHOP =
@@ -31,11 +42,29 @@ final class BuildEnvironmentTest {
     "sale.conf=shop.rate = 5"
   };
 
-  private final WorkerProperties worker = new WorkerProperties();
+  private final Properties original = System.getProperties();
+  private final ProxySelector selector = ProxySelector.getDefault();
   private final Path directory;
 
   BuildEnvironmentTest(@TempDir Path directory) {
     this.directory = directory;
+  }
+
+  @BeforeEach
+  void copyProperties() {
+    System.setProperties((Properties) original.clone());
+  }
+
+  @AfterEach
+  void restoreJvm() {
+    System.setProperties(original);
+    ProxySelector.setDefault(selector);
+  }
+
+  private static Map<Object, Object> shopPropertiesOfJvm() {
+    var all = new HashMap<>(System.getProperties());
+    all.keySet().removeIf(name -> !name.toString().startsWith("shop."));
+    return all;
   }
 
   /** Runs statements in a new build, and returns the values of the expressions after them. */
@@ -47,7 +76,7 @@ final class BuildEnvironmentTest {
             List.of(ShippedClassLoaderTest.jar(directory, body, FILES)),
             ClassLoader.getSystemClassLoader(),
             Set.of(),
-            new BuildEnvironment(passed, worker))) {
+            new BuildEnvironment(passed))) {
       return ShippedClassLoaderTest.appOf(build).call();
     }
   }
@@ -111,66 +140,162 @@ final class BuildEnvironmentTest {
   }
 
   @Test
-  void buildReadsBackItsChangesAndNoOtherSeesThem() throws Exception {
+  void changeReachesTheJvmAndReplacesThePassedValue() throws Exception {
     String changes =
         """
         System.setProperty("shop.vat", "7"), Integer.getInteger("shop.vat"),
         System.clearProperty("shop.open"), System.getProperty("shop.open"),
-        System.getProperties().put("shop.new", "a"), System.getProperty("shop.new"),
-        System.clearProperty("java.home") != null, System.getProperty("java.home")
+        System.getProperties().put("shop.new", "a"), System.getProperty("shop.new")
         """;
 
     assertThat(run(SHOP, "", changes))
-        .isEqualTo(Arrays.<Object>asList("19", 7, "TRUE", null, null, "a", true, null));
+        .isEqualTo(Arrays.<Object>asList("19", 7, "TRUE", null, null, "a"));
+    assertThat(shopPropertiesOfJvm()).isEqualTo(Map.of("shop.vat", "7", "shop.new", "a"));
     assertThat(run(SHOP, "", "System.getProperty(\"shop.vat\"), System.getProperty(\"shop.new\")"))
-        .isEqualTo(Arrays.asList("19", null));
-    assertThat(System.getProperties())
-        .containsKey("java.home")
-        .doesNotContainKeys("shop.vat", "shop.new");
+        .isEqualTo(List.of("19", "a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "all.putAll(java.util.Map.of(\"shop.vat\", \"7\"));",
+        "all.load(new java.io.StringReader(\"shop.vat=7\"));",
+        "all.setProperty(\"shop.vat\", \"7\");",
+        "all.merge(\"shop.vat\", \"7\", (a, b) -> b);",
+        "all.replace(\"shop.vat\", \"19\", \"7\");",
+        "all.keySet().remove(\"shop.vat\"); all.putIfAbsent(\"shop.vat\", \"7\");",
+        "for (var e : all.entrySet()) if (e.getKey().equals(\"shop.vat\")) e.setValue(\"7\");",
+        "System.setProperty(\"shop.vat\", \"7\");"
+      })
+  void everyWayToChangeAPropertyReachesTheJvm(String change) throws Exception {
+    String reads =
+        """
+        System.getProperty("shop.vat"), all.get("shop.vat"), all.getProperty("shop.mask"),
+        all.stringPropertyNames().containsAll(java.util.List.of("shop.mask", "java.home"))
+        """;
+
+    assertThat(run(SHOP, "var all = System.getProperties(); " + change, reads))
+        .isEqualTo(List.of("7", "7", "0x10", true));
+    assertThat(shopPropertiesOfJvm()).isEqualTo(Map.of("shop.vat", "7"));
   }
 
   @Test
-  void buildReplacesAndRestoresAllItsProperties() throws Exception {
+  void buildReplacesAndRestoresAllProperties() throws Exception {
     String statements =
         """
-        System.setProperties(new java.util.Properties());
-        String replaced = System.getProperty("shop.vat", "gone");
-        System.setProperties(null);
+        var before = System.getProperties();
+        var changed = new java.util.Properties(before);
+        changed.setProperty("shop.vat", "7");
+        System.setProperties(changed);
+        String replaced = System.getProperty("shop.vat") + System.getProperty("shop.mask");
+        System.setProperties(before);
         """;
 
     assertThat(run(SHOP, statements, "replaced, System.getProperty(\"shop.vat\")"))
-        .isEqualTo(List.of("gone", "19"));
+        .isEqualTo(List.of("70x10", "19"));
+    assertThat(shopPropertiesOfJvm()).isEmpty();
+  }
+
+  /** The JDK's own selector, with the same properties in the JVM, is the reference. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "http.proxyHost=a.invalid",
+        "https.proxyHost=a.invalid https.proxyPort=3128 http.nonProxyHosts=*.Shop.invalid|db*",
+        "http.proxyHost=a.invalid proxyPort=81 http.nonProxyHosts=",
+        "proxyHost=a.invalid ftp.proxyHost=b.invalid ftp.proxyPort=x ftp.nonProxyHosts=*",
+        "socksProxyHost=a.invalid http.proxyHost= http.proxyPort=81 socksNonProxyHosts=db_1"
+      })
+  void passedProxyIsSelectedAsByTheJdkAndOnlyForItsProgram(String options) throws Exception {
+    var passed = new HashMap<String, String>();
+    Stream.of(options.split(" ", -1))
+        .forEach(each -> passed.put(each.split("=", 2)[0], each.split("=", 2)[1]));
+    String statements =
+        """
+        java.util.function.Supplier<String> proxies = () -> {
+          var all = new StringBuilder();
+          for (String scheme : "http HTTPS ftp socket other".split(" "))
+            for (String host : "site.invalid www.shop.invalid db_1 localhost [::1]".split(" "))
+              all.append(java.net.ProxySelector.getDefault()
+                  .select(java.net.URI.create(scheme + "://" + host + ":99")));
+          return all.toString();
+        };
+        """;
+    String reads =
+        "proxies.get(), java.util.concurrent.CompletableFuture.supplyAsync(proxies).join()";
+    Object without = run(ProgramEnvironment.EMPTY, statements, reads);
+
+    Object selected = run(new ProgramEnvironment(Map.of(), passed), statements, reads);
+
+    assertThat(run(SHOP, statements, reads)).isEqualTo(without).isNotEqualTo(selected);
+    System.getProperties().putAll(passed);
+    assertThat(selected).isEqualTo(run(ProgramEnvironment.EMPTY, statements, reads));
+  }
+
+  private static Optional<String> refusalOf(String name, String value) {
+    return new BuildEnvironment(new ProgramEnvironment(Map.of(), Map.of(name, value))).refusal();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "javax.net.ssl.trustStorePassword",
+        "java.io.tmpdir",
+        "user.language",
+        "jdk.xml.a"
+      })
+  void propertyThatTheJdkWouldIgnoreIsRefusedWithoutItsValue(String name) {
+    assertThat(refusalOf(name, "secret").orElseThrow())
+        .contains("-D" + name, "--isolate", "up --jvm-option")
+        .doesNotContain("secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "http.port",
+        "https.proxyHost",
+        "user.name",
+        "javax.persistence.jdbc.url",
+        "javax.net.debug",
+        "java.awt.headless",
+        "java.net.preferIPv4Stack",
+        "java.util.logging.config.file",
+        "com.sun.management.jmxremote.port",
+        "stdout.encoding"
+      })
+  void propertyForALibraryOrForTheOwnJvmOfTheProgramIsAccepted(String name) {
+    assertThat(refusalOf(name, "other")).isEmpty();
   }
 
   @Test
-  void propertiesThatDescribeTheWorkerKeepItsValues() throws Exception {
+  void valueThatTheWorkerHasIsAcceptedInAnySpelling() {
+    assertThat(refusalOf("java.io.tmpdir", System.getProperty("java.io.tmpdir") + "/")).isEmpty();
+    assertThat(refusalOf("user.timezone", ZoneId.systemDefault().getId())).isEmpty();
+    assertThat(refusalOf("file.encoding", "utf8")).isEmpty();
+    assertThat(refusalOf("user.timezone", "GMT+01:23")).isPresent();
+  }
+
+  @Test
+  void typesafeConfigHidesVariablesAndTakesOverridesFromThem() throws Exception {
     var passed =
         new ProgramEnvironment(
-            Map.of(), Map.of("user.dir", "/laptop", "java.vm.name", "other", "user.id", "7"));
+            Map.of("SHOP_TOKEN", "secret", "CONFIG_FORCE_shop_max__size___kb", "9"),
+            Map.of("config.override_with_env_vars", "true"));
+    String statements =
+        """
+        var hiding = com.typesafe.config.ConfigRenderOptions.concise().setShowEnvVariableValues(false);
+        var text = com.typesafe.config.ConfigFactory.parseString("a = ${SHOP_TOKEN}");
+        """;
     String reads =
         """
-        System.getProperty("user.dir"), System.getProperty("java.vm.name"),
-        System.getProperty("user.id")
+        text.resolve().root().render(hiding),
+        com.typesafe.config.ConfigFactory.systemEnvironment().getValue("SHOP_TOKEN").render(hiding),
+        com.typesafe.config.ConfigFactory.load(text).getInt("shop.max-size_kb")
         """;
 
-    assertThat(run(passed, "", reads))
-        .isEqualTo(
-            List.of(System.getProperty("user.dir"), System.getProperty("java.vm.name"), "7"));
-  }
-
-  @Test
-  void changeForTheJdkReachesTheJvmButNotTheClassesOfOtherBuilds() throws Exception {
-    String name = "javax.shop.password";
-    String read = "System.getProperty(\"%s\", \"none\")".formatted(name);
-    try {
-      assertThat(run(SHOP, "System.setProperty(\"%s\", \"a\");".formatted(name), read))
-          .isEqualTo(List.of("a"));
-
-      assertThat(System.getProperty(name)).isEqualTo("a");
-      assertThat(run(SHOP, "", read)).isEqualTo(List.of("none"));
-    } finally {
-      System.clearProperty(name);
-    }
+    assertThat(run(passed, statements, reads))
+        .isEqualTo(List.of("{\"a\":\"<env variable>\"}", "\"<env variable>\"", 9));
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.core.code.environment.BuildEnvironment;
-import io.cusinart.core.code.environment.WorkerProperties;
 import io.cusinart.core.execution.TaskRefusedException;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.serialization.TaskCodecs;
@@ -37,7 +36,7 @@ final class LoadedBuildsTest {
               List.of(),
               getClass().getClassLoader(),
               Set.of(),
-              new BuildEnvironment(ProgramEnvironment.EMPTY, new WorkerProperties()));
+              new BuildEnvironment(ProgramEnvironment.EMPTY));
       var codec = UserObjectCodec.create(new SerializationSettings(List.of(), 64, 1_024), loader);
       return new LoadedBuild(program, FILES, loader, new TaskCodecs(codec), nanos::get);
     } catch (IOException failed) {

@@ -8,7 +8,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.LogRecorder;
 import io.cusinart.core.code.environment.BuildEnvironment;
-import io.cusinart.core.code.environment.WorkerProperties;
 import io.cusinart.core.program.ProgramEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,7 +77,7 @@ final class ShippedClassLoaderTest {
         List.of(jar),
         ClassLoader.getSystemClassLoader(),
         Set.of(),
-        new BuildEnvironment(ProgramEnvironment.EMPTY, new WorkerProperties()));
+        new BuildEnvironment(ProgramEnvironment.EMPTY));
   }
 
   static Callable<?> appOf(ClassLoader loader) throws ReflectiveOperationException {

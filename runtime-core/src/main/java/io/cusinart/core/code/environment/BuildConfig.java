@@ -1,6 +1,7 @@
 package io.cusinart.core.code.environment;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigResolveOptions;
@@ -11,6 +12,7 @@ import java.io.File;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +27,7 @@ public final class BuildConfig {
     @Override
     public @Nullable ConfigValue lookup(String path) {
       String value = build.variables().get(path);
-      return value == null
-          ? next.lookup(path)
-          : ConfigValueFactory.fromAnyRef(value, "env variables");
+      return value == null ? next.lookup(path) : asVariable(ConfigValueFactory.fromAnyRef(value));
     }
 
     @Override
@@ -35,6 +35,9 @@ public final class BuildConfig {
       return new Variables(build, next.withFallback(last));
     }
   }
+
+  private static final String OVERRIDE_PREFIX = "CONFIG_FORCE_";
+  private static final Pattern UNDERSCORES = Pattern.compile("_+");
 
   private final ClassLoader loader;
   private final BuildEnvironment build;
@@ -81,19 +84,48 @@ public final class BuildConfig {
 
   private Config parseApplication(ConfigParseOptions options) {
     ConfigParseOptions required = options.setAllowMissing(false);
-    return Optional.ofNullable(build.properties().getProperty("config.resource"))
+    return Optional.ofNullable(build.property("config.resource"))
         .map(name -> ConfigFactory.parseResources(name.replaceFirst("^/", ""), required))
         .or(() ->
-            Optional.ofNullable(build.properties().getProperty("config.file"))
+            Optional.ofNullable(build.property("config.file"))
                 .map(name -> ConfigFactory.parseFile(new File(name), required)))
         .orElseGet(() -> ConfigFactory.defaultApplication(options));
   }
 
   /** Returns the settings that take precedence over all files. */
   public Config overrides() {
-    return Boolean.getBoolean("config.override_with_env_vars")
-        ? ConfigFactory.systemEnvironmentOverrides().withFallback(properties())
+    return Boolean.parseBoolean(build.property("config.override_with_env_vars"))
+        ? variableOverrides().withFallback(properties())
         : properties();
+  }
+
+  /** Returns the settings that the variables with the prefix {@code CONFIG_FORCE_} stand for. */
+  public Config variableOverrides() {
+    var all = new Properties();
+    build
+        .variables()
+        .forEach((name, value) -> {
+          if (name.startsWith(OVERRIDE_PREFIX)) {
+            all.setProperty(pathOf(name), value);
+          }
+        });
+    return ConfigFactory.parseProperties(
+        all, ConfigParseOptions.defaults().setOriginDescription("env variables overrides"));
+  }
+
+  /** One, two and three underscores stand for a dot, a hyphen and an underscore. */
+  private static String pathOf(String variable) {
+    return UNDERSCORES
+        .matcher(variable.substring(OVERRIDE_PREFIX.length()))
+        .replaceAll(found ->
+            switch (found.group().length()) {
+              case 1 -> ".";
+              case 2 -> "-";
+              case 3 -> "_";
+              default ->
+                  throw new ConfigException.BadPath(
+                      variable, "use at most three underscores in a row");
+            });
   }
 
   /** Returns the system properties. */
@@ -109,8 +141,16 @@ public final class BuildConfig {
   public Config variables() {
     var all = new Properties();
     all.putAll(build.variables());
-    return ConfigFactory.parseProperties(
-        all, ConfigParseOptions.defaults().setOriginDescription("env variables"));
+    Config marked = ConfigFactory.empty("env variables");
+    for (var each : ConfigFactory.parseProperties(all).entrySet()) {
+      marked = marked.withValue(each.getKey(), asVariable(each.getValue()));
+    }
+    return marked;
+  }
+
+  /** Config knows by the origin of a value that it may have to hide it. */
+  private static ConfigValue asVariable(ConfigValue value) {
+    return value.withOrigin(ConfigFactory.systemEnvironment().origin());
   }
 
   /** Replaces the substitutions of a configuration. */

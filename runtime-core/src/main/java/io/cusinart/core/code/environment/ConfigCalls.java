@@ -62,6 +62,11 @@ public final class ConfigCalls {
     return BUILD.variables();
   }
 
+  /** Replaces {@link ConfigFactory#systemEnvironmentOverrides}. */
+  public static Config systemEnvironmentOverrides() {
+    return BUILD.variableOverrides();
+  }
+
   /** Replaces {@link ConfigFactory#invalidateCaches}. */
   public static void invalidateCaches() {
     BUILD.invalidateCache();

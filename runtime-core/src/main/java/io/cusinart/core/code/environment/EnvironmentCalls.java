@@ -26,12 +26,13 @@ public final class EnvironmentCalls {
 
   /** Replaces {@link System#getProperty(String)}. */
   public static @Nullable String getProperty(String name) {
-    return BUILD.properties().getProperty(checkName(name));
+    return BUILD.property(checkName(name));
   }
 
   /** Replaces {@link System#getProperty(String, String)}. */
   public static @Nullable String getProperty(String name, @Nullable String fallback) {
-    return BUILD.properties().getProperty(checkName(name), fallback);
+    String value = getProperty(name);
+    return value == null ? fallback : value;
   }
 
   /** Replaces {@link System#setProperty}. */
