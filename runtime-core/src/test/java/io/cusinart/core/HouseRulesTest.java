@@ -97,7 +97,7 @@ final class HouseRulesTest {
           "WorkerPool.awaitReclaim",
           // On the thread of a task, which its deadline interrupts, while running tasks use all
           // copies.
-          "ComputationCopies.awaitRoom",
+          "ComputationCopies.awaitLease",
           "CopyBudget.acquire",
           // On the virtual thread of a task, which its deadline interrupts, during one decoding.
           "Measured.onPlatformThread",

@@ -34,6 +34,7 @@ import io.cusinart.core.support.exit.ExitError;
 import io.cusinart.core.support.exit.ExitTrap;
 import java.nio.charset.Charset;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -250,7 +251,8 @@ final class AttemptBody {
               0,
               missing.missing().stream()
                   .map(copy -> new AttemptKey(copy.run(), 0, copy.holder()))
-                  .toList());
+                  .toList(),
+              false);
       case RuntimeFailure.Invalid full ->
           new Reply.Unusable(task.key(), ThrowableFormatter.shorten(full.getMessage()));
       default ->
@@ -319,13 +321,15 @@ final class AttemptBody {
       if (build != null) {
         build.checkProperties();
       }
-      computation = copy.open();
+      computation = copy.open(own);
       if (computation instanceof DistributedComputation<?, ?> body
           && task.elements() != null
           && own instanceof TaskAttempt) {
         return BatchAttempt.run(attempt, body, task.elements());
       }
       input = codec().decode(encoded);
+    } catch (AttemptComputation.NoCopyException _) {
+      return new Reply.Recalled(task.key(), 0, List.of(), true);
     } catch (IncompatibleClassException foreign) {
       return incompatible(foreign);
     } catch (RuntimeFailure.Invalid unreadable) {

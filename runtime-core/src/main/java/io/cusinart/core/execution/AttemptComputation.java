@@ -15,6 +15,7 @@ import io.cusinart.core.serialization.UserObjectCodec;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,15 @@ final class AttemptComputation implements ComputationCopier, ComputationCopies.B
         }
       };
 
+  /** Thrown if an attempt must return to its submitter, because no copy is free. */
+  static final class NoCopyException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    NoCopyException() {
+      super(null, null, false, false);
+    }
+  }
+
   private final TaskAttempt attempt;
   private @Nullable ComputationCopies copies;
   private ComputationCopies.@Nullable Lease lease;
@@ -56,14 +66,15 @@ final class AttemptComputation implements ComputationCopier, ComputationCopies.B
   }
 
   /**
-   * Returns what the attempt runs for each of its inputs. Blocks while the heap has no room for a
-   * copy.
+   * Returns what the attempt runs for each of its inputs.
+   *
+   * @param context that of the attempt, or of one element if the others run in child JVMs
    */
-  @Nullable Object open() throws InterruptedException {
+  @Nullable Object open(TaskContext context) throws InterruptedException, NoCopyException {
     Object decoded = decode();
     if (decoded instanceof ComputationCopies shared) {
+      lease = leaseFrom(shared, context);
       copies = shared;
-      lease = shared.lease(this);
       decoded = lease.take();
     }
     current = decoded;
@@ -76,6 +87,32 @@ final class AttemptComputation implements ComputationCopier, ComputationCopies.B
     return attempt.task().elements() != null && decoded instanceof DistributedComputation<?, ?> body
         ? forElements(body)
         : decoded;
+  }
+
+  /**
+   * Without a free copy, the task waits on its submitter, where no timeout runs. It must wait here
+   * if its submitter would send it again at once, or if other elements of its batch have run.
+   */
+  private ComputationCopies.Lease leaseFrom(ComputationCopies shared, TaskContext context)
+      throws InterruptedException, NoCopyException {
+    Optional<ComputationCopies.Lease> free = shared.tryLease(this);
+    if (free.isPresent()) {
+      return free.get();
+    }
+    if (context instanceof TaskAttempt && scopes().holdsTasksWithoutCopy(attempt.id())) {
+      throw new NoCopyException();
+    }
+    // The tasks that have the copies may be waiting for nested ones, which need the slot.
+    attempt.releaseSlot();
+    try {
+      return shared.awaitLease(this);
+    } finally {
+      attempt.reclaimSlot();
+    }
+  }
+
+  private TaskScopes scopes() {
+    return attempt.context().services().scopes().get();
   }
 
   private @Nullable Object decode() {
@@ -173,24 +210,13 @@ final class AttemptComputation implements ComputationCopier, ComputationCopies.B
     return attempt.isAbandoned();
   }
 
-  /** Frees the slot, because the tasks that have the copies may be waiting for nested ones. */
   @Override
-  public void beforeWait(String computation, long copyBytes) {
-    attempt
-        .context()
-        .services()
-        .scopes()
-        .get()
+  public void onShortage(String computation, long copyBytes) {
+    scopes()
         .warnProgram(
             attempt.program(),
             "copies",
             "The tasks of [%s] wait for each other, because each needs its own copy of the captured objects (about %s KiB), and all copies may take a quarter of the worker's heap; pass read-only data with ExecutionEngine.share"
                 .formatted(computation, Math.ceilDiv(copyBytes, 1_024)));
-    attempt.releaseSlot();
-  }
-
-  @Override
-  public void afterWait() {
-    attempt.reclaimSlot();
   }
 }

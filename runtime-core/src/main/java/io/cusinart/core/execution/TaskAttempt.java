@@ -102,7 +102,7 @@ final class TaskAttempt implements Runnable, TaskContext, QueuedAttempt, Calling
     Reply reply = body.run();
     context.heap().onEnded(task.key());
     if (markEnded()) {
-      listener.onEnd(task, heldNanos());
+      listener.onEnd(task, reply instanceof Reply.Recalled ? 0 : heldNanos());
       replies.sendLast(context.load().addTo(reply));
       AttemptFailures.recordEnd(this, reply);
     }

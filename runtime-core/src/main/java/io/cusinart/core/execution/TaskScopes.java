@@ -1,6 +1,7 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskId;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.Reply;
@@ -53,6 +54,11 @@ public interface TaskScopes {
   /** Returns the values of the program of a task that uses the worker's own classes. */
   default PerWorker.Store perWorkerValuesOf(Request.RunTask task) {
     throw new RuntimeFailure.Invalid("this node keeps no PerWorker values");
+  }
+
+  /** Tests if the submitter of a task holds it back when it is returned for lack of a copy. */
+  default boolean holdsTasksWithoutCopy(TaskId task) {
+    return false;
   }
 
   /** Has a program log a warning, unless it has logged one of this kind. Does not block. */

@@ -179,6 +179,12 @@ public final class NodeManager implements NodeDirectory {
     return Optional.ofNullable(entries.get(incarnation)).flatMap(Entry::profile);
   }
 
+  /** Returns the protocol number of an incarnation; empty if it is not known. */
+  public synchronized Optional<Integer> protocolOf(long incarnation) {
+    return Optional.ofNullable(entries.get(incarnation))
+        .flatMap(each -> MemberRoles.protocol(each.node().roles()));
+  }
+
   /** Returns the version of an incarnation; empty if it has announced none or is not known. */
   public synchronized Optional<String> versionOf(long incarnation) {
     return Optional.ofNullable(entries.get(incarnation))

@@ -359,11 +359,14 @@ public sealed interface Reply extends WireMessage {
    *     whole attempt was returned
    * @param missing the shared results that the executor could not fetch, if that is the reason: the
    *     tasks that have computed them, each with the incarnation of a holder that was tried
+   * @param lacksCopy whether the reason is that the heap has no room for a further copy of the
+   *     job's computation
    */
   record Recalled(
       AttemptKey key,
       int kept,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AttemptKey> missing)
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AttemptKey> missing,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean lacksCopy)
       implements Reply {
     public Recalled {
       requireNonNull(key, "key");
@@ -372,7 +375,7 @@ public sealed interface Reply extends WireMessage {
 
     /** Creates the reply to a {@link Request.Recall}. */
     public Recalled(AttemptKey key, int kept) {
-      this(key, kept, List.of());
+      this(key, kept, List.of(), false);
     }
   }
 

@@ -168,6 +168,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
     var out = TaskCodec.startMessage(target, RECALLED, recalled.key());
     TaskCodec.writeCount(out, recalled.kept());
     TaskCodec.writeKeys(out, recalled.missing());
+    TaskCodec.writeFlag(out, recalled.lacksCopy());
   }
 
   private static void writeLocated(Reply.Located located, ByteBuf target) {
@@ -210,7 +211,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
       case PARTIAL -> new Reply.Partial(in.key(), in.results(), in.timing());
       case FINISHED -> new Reply.Finished(in.key(), in.results(), in.timing(), in.load);
       case REPORTED -> new Reply.Reported(in.key(), in.fraction, in.firstText);
-      case RECALLED -> new Reply.Recalled(in.key(), in.count, in.keys);
+      case RECALLED -> new Reply.Recalled(in.key(), in.count, in.keys, in.flag);
       case CAPACITY ->
           new Reply.Capacity(in.key(), TaskCodec.pool(in.cpuPool), TaskCodec.pool(in.blockingPool));
       case HEAP_WARNING -> new Reply.HeapWarning(in.key(), in.flag, in.proven);

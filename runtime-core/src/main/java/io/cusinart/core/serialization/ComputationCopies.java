@@ -7,6 +7,7 @@ import io.cusinart.core.serialization.CopyTemplates.Sharing;
 import io.cusinart.core.serialization.CopyTemplates.Template;
 import java.lang.ref.SoftReference;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.function.UnaryOperator;
@@ -35,11 +36,8 @@ public final class ComputationCopies {
     /** Tests if the attempt has ended although its body still runs. Called by any thread. */
     boolean isAbandoned();
 
-    /** Called before the attempt waits, because the heap has no room for a copy of this size. */
-    void beforeWait(String computation, long copyBytes);
-
-    /** Called after such a wait. */
-    void afterWait();
+    /** Called if the heap has no room for a copy of this size. */
+    void onShortage(String computation, long copyBytes);
   }
 
   /** The right to use one copy at a time. Not thread-safe. */
@@ -127,34 +125,33 @@ public final class ComputationCopies {
         : StatelessComputations.describe(body.getClass());
   }
 
-  /**
-   * Returns a lease, and blocks while the heap has no room for a further copy.
-   *
-   * @throws InterruptedException if the attempt is cancelled or passes its deadline meanwhile
-   */
-  public Lease lease(Borrower borrower) throws InterruptedException {
+  /** Returns a lease; empty if the heap has no room for a further copy. */
+  public Optional<Lease> tryLease(Borrower borrower) {
     if (template.sharing() == Sharing.ALL) {
-      return new Lease(null);
+      return Optional.of(new Lease(null));
     }
     var claim = new CopyBudget.Claim(account, copyBytes, borrower::isAbandoned);
     if (turn.availablePermits() == 0 || turn.hasQueuedThreads() || !budget.tryAcquire(claim)) {
-      borrower.beforeWait(name, copyBytes);
-      try {
-        awaitRoom(claim);
-      } finally {
-        borrower.afterWait();
-      }
+      borrower.onShortage(name, copyBytes);
+      return Optional.empty();
     }
-    return new Lease(claim);
+    return Optional.of(new Lease(claim));
   }
 
-  private void awaitRoom(CopyBudget.Claim claim) throws InterruptedException {
+  /**
+   * Blocks until the heap has room for the copy that {@link #tryLease} has denied.
+   *
+   * @throws InterruptedException if the attempt is cancelled or passes its deadline meanwhile
+   */
+  public Lease awaitLease(Borrower borrower) throws InterruptedException {
+    var claim = new CopyBudget.Claim(account, copyBytes, borrower::isAbandoned);
     turn.acquire();
     try {
       budget.acquire(claim);
     } finally {
       turn.release();
     }
+    return new Lease(claim);
   }
 
   /** Returns a copy that no input has used, regardless of the budget. */

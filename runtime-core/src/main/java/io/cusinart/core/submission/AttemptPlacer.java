@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the node for an attempt and the route to its executor. Thread-safe. */
@@ -88,6 +89,10 @@ final class AttemptPlacer {
     WorkerWindows.Reservation reservation = windows.reserve(chosen, entry.lane(), trusted);
     reservation.coverResults(resultSizes.expectedBytes(entry.task.name()) * entry.task.outcomes());
     if (entry.group != null) {
+      CopyCredits credits = entry.group.copyCredits;
+      if (credits != null) {
+        credits.sent(entry, chosen.node().incarnation());
+      }
       // Sources that are queued on a worker cannot be passed by the tasks that free their results.
       reservation.coverResults(entry.group.storedBytes());
     }
@@ -212,8 +217,11 @@ final class AttemptPlacer {
       PendingTask entry, TaskRequest request, LateBinding.Position position) {
     LateBinding.Delay delay =
         entry.inputs == null ? LateBinding.Delay.NONE : entry.inputs.delay(environment.nanoTime());
+    CopyCredits credits = entry.copyCredits();
+    LongPredicate hasCopy =
+        credits == null ? null : worker -> credits.allows(entry, worker, environment.nanoTime());
     return new LateBinding.Demand(
-        request, entry.lane(), position, entry.recalled, entry.holders, delay);
+        request, entry.lane(), position, entry.recalled, entry.holders, delay, hasCopy);
   }
 
   private static Result noRoute(Decision.Chosen chosen, Optional<String> why, ClusterView view) {

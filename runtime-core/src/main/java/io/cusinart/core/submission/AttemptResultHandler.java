@@ -109,9 +109,18 @@ final class AttemptResultHandler {
       if (outcome instanceof AttemptResult.Refused) {
         performAfterRefusal(entry, action);
       } else {
-        refused.attemptEnded(entry, key.incarnation());
+        recordRoom(entry, key.incarnation());
         driver.perform(entry, action, result);
       }
+    }
+  }
+
+  /** Lets a waiting task take the place of an attempt that has ended on a worker. */
+  private void recordRoom(PendingTask entry, long incarnation) {
+    refused.attemptEnded(entry, incarnation);
+    CopyCredits credits = entry.copyCredits();
+    if (credits != null) {
+      credits.ended(entry, incarnation);
     }
   }
 
@@ -337,6 +346,9 @@ final class AttemptResultHandler {
       }
       if (kept <= 0) {
         entry.recalled = true;
+        if (reply.lacksCopy() && entry.group != null) {
+          awaitCopy(entry, entry.group, key);
+        }
         if (entry.group != null && entry.machine.startedOrLost() == 1) {
           entry.deadline.restart(environment.nanoTime());
         }
@@ -366,6 +378,16 @@ final class AttemptResultHandler {
     }
   }
 
+  /** A retry keeps the time that it had left, however often it is returned. */
+  private void awaitCopy(PendingTask entry, TaskGroup group, AttemptKey key) {
+    long now = environment.nanoTime();
+    group.requireCopyCredits().returned(entry, key.incarnation(), now);
+    Charge sent = entry.charges.only();
+    if (sent != null && sent.attempt() == key.number()) {
+      entry.deadline.extend(now - sent.sentNanos());
+    }
+  }
+
   private PeerId peerOf(AttemptKey key) {
     return new PeerId(dependencies.views().nameOf(key.incarnation()), key.incarnation());
   }
@@ -373,7 +395,7 @@ final class AttemptResultHandler {
   private void finishBatch(
       PendingTask entry, AttemptKey key, Results results, Timing timing, boolean last) {
     recordRun(entry, key, timing, Math.max(1, results.first() + results.count()));
-    refused.attemptEnded(entry, key.incarnation());
+    recordRoom(entry, key.incarnation());
     if (!last) {
       // Other attempts have already completed all remaining elements of this one.
       driver.revoke(entry, key.number(), key.incarnation());

@@ -145,7 +145,7 @@ final class DispatchQueue {
             request.owner().<Target>map(Target.Node::new).orElse(request.target()),
             Long.highestOneBit(request.cost().memoryBytes()),
             request.excluded(),
-            mixed && !placer.suspectsOf(entry).isEmpty() ? request.computation() : "",
+            mixed && avoidsWorkers(entry) ? request.computation() : "",
             entry.group == null && entry.requestBytes() > ActorMessageLimit.MOST_BYTES);
     if (entry.ticket != null && entry.ticket.flow().constraint().equals(constraint)) {
       return;
@@ -172,6 +172,10 @@ final class DispatchQueue {
       // A worker may have become free between the placement and now.
       requestDrain();
     }
+  }
+
+  private boolean avoidsWorkers(PendingTask entry) {
+    return entry.copyCredits() != null || !placer.suspectsOf(entry).isEmpty();
   }
 
   private static void countUnsent(PendingTask entry, int change) {
@@ -256,6 +260,7 @@ final class DispatchQueue {
       } else if (offerToHolders(next.get(), offer) || offer.test(next.get())) {
         offers++;
       } else if (waitsForHolders(ticket.task())
+          || ticket.task().copyCredits() != null
           || placer.binding.isRestricted(ticket.task().task.name())) {
         round.skip(ticket);
       } else {

@@ -198,6 +198,11 @@ public final class PendingTask {
     return task.encodedBytes() + (inputs == null ? 0 : inputs.requestBytes());
   }
 
+  /** Returns null unless a worker has lacked a copy for a task of this job. */
+  @Nullable CopyCredits copyCredits() {
+    return group == null ? null : group.copyCredits;
+  }
+
   boolean wasNeverSent() {
     return decisions.isEmpty();
   }

@@ -39,6 +39,12 @@ final class TaskDeadline {
     }
   }
 
+  /** Gives back time in which the task has only waited. */
+  void extend(long nanos) {
+    long before = deadlineNanos;
+    deadlineNanos = before + nanos;
+  }
+
   /** Starts the whole timeout again. */
   void restart(long nowNanos) {
     deadlineNanos = nowNanos + timeoutNanos;

@@ -35,6 +35,9 @@ public final class TaskGroup {
   /** True once an input of this job is known to end JVMs, so that the rest runs in child JVMs. */
   volatile boolean crashes;
 
+  /** Null until a worker returns a task for lack of a copy of its captures. */
+  volatile @Nullable CopyCredits copyCredits;
+
   private final Kind kind;
   private final AtomicLong receivedBytes = new AtomicLong();
   private final AtomicLong largestResultBytes = new AtomicLong();
@@ -55,6 +58,15 @@ public final class TaskGroup {
   /** Returns the call that has started the job. */
   public Kind kind() {
     return kind;
+  }
+
+  synchronized CopyCredits requireCopyCredits() {
+    CopyCredits credits = copyCredits;
+    if (credits == null) {
+      credits = new CopyCredits();
+      copyCredits = credits;
+    }
+    return credits;
   }
 
   /** Changes the number of held tasks that have never been sent. */

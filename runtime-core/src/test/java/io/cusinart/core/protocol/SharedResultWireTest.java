@@ -39,7 +39,7 @@ final class SharedResultWireTest {
 
   @Test
   void missingCopiesReadBackEqual() {
-    var reply = new Reply.Recalled(KEY, 0, List.of(new AttemptKey(new TaskId(7, 2), 0, 5)));
+    var reply = new Reply.Recalled(KEY, 0, List.of(new AttemptKey(new TaskId(7, 2), 0, 5)), false);
 
     assertThat(ReplyCodec.INSTANCE.read(written(ReplyCodec.INSTANCE, reply))).isEqualTo(reply);
   }

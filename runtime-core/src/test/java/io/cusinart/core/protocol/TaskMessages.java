@@ -161,7 +161,7 @@ record TaskMessages(RandomGenerator random) {
       case 6 -> new Reply.Reported(key(), real(), text());
       case 7 -> new Reply.Partial(key(), results(), timing());
       case 8 -> new Reply.Foreign(key(), random.nextLong(), text());
-      case 10 -> new Reply.Recalled(key(), random.nextInt(1_024));
+      case 10 -> new Reply.Recalled(key(), random.nextInt(1_024), List.of(), random.nextBoolean());
       case 11 -> new Reply.Capacity(key(), pool(), pool());
       case 12 -> new Reply.HeapWarning(key(), random.nextBoolean(), random.nextBoolean());
       case 13 ->

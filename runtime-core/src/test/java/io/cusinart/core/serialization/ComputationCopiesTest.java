@@ -44,12 +44,9 @@ final class ComputationCopiesTest {
     }
 
     @Override
-    public void beforeWait(String computation, long copyBytes) {
+    public void onShortage(String computation, long copyBytes) {
       waitsFor.complete(copyBytes);
     }
-
-    @Override
-    public void afterWait() {}
   }
 
   private ComputationCopies copiesOf(Object value) {
@@ -61,17 +58,18 @@ final class ComputationCopiesTest {
     return (List<?>) copies.newCopy();
   }
 
-  private static Lease leaseAtOnce(ComputationCopies copies) throws InterruptedException {
+  private static Lease leaseAtOnce(ComputationCopies copies) {
     var attempt = new Attempt();
-    Lease lease = copies.lease(attempt);
+    Lease lease = copies.tryLease(attempt).orElseThrow();
     assertThat(attempt.waitsFor).isNotDone();
     return lease;
   }
 
-  /** Returns the lease of an attempt that has begun to wait. */
+  /** Returns the lease of an attempt that finds no room, and waits. */
   private static FutureTask<Lease> leaseLater(ComputationCopies copies) {
     var attempt = new Attempt();
-    var lease = new FutureTask<>(() -> copies.lease(attempt));
+    assertThat(copies.tryLease(attempt)).isEmpty();
+    var lease = new FutureTask<>(() -> copies.awaitLease(attempt));
     Thread.ofVirtual().start(lease);
     assertThat(attempt.waitsFor.join()).isPositive();
     assertThat(lease).isNotDone();
@@ -79,7 +77,7 @@ final class ComputationCopiesTest {
   }
 
   @Test
-  void onlyAnIntactCopyIsUsedAgain() throws InterruptedException {
+  void onlyAnIntactCopyIsUsedAgain() {
     ComputationCopies copies = copiesOf(new int[2_000]);
     Lease first = leaseAtOnce(copies);
     var used = (int[]) first.take();
@@ -133,7 +131,7 @@ final class ComputationCopiesTest {
   void abandonedAttemptKeepsItsCopyButBlocksNoOther() throws Exception {
     ComputationCopies copies = copiesOf(new byte[6 * MIB]);
     var stuck = new Attempt();
-    Object kept = copies.lease(stuck).take();
+    Object kept = copies.tryLease(stuck).orElseThrow().take();
     FutureTask<Lease> next = leaseLater(copies);
 
     stuck.abandoned = true;
@@ -142,19 +140,20 @@ final class ComputationCopiesTest {
   }
 
   @Test
-  void interruptEndsAWait() throws InterruptedException {
+  void interruptEndsAWait() {
     ComputationCopies copies = copiesOf(new byte[6 * MIB]);
     Lease first = leaseAtOnce(copies);
 
     Thread.currentThread().interrupt();
-    assertThatThrownBy(() -> copies.lease(new Attempt())).isInstanceOf(InterruptedException.class);
+    assertThatThrownBy(() -> copies.awaitLease(new Attempt()))
+        .isInstanceOf(InterruptedException.class);
 
     first.close(null);
     var _ = leaseAtOnce(copies);
   }
 
   @Test
-  void immutableValueNeedsNoRoom() throws InterruptedException {
+  void immutableValueNeedsNoRoom() {
     ComputationCopies copies = copiesOf(List.of("x".repeat(6 * MIB), new Token("key")));
 
     assertThat(leaseAtOnce(copies).take()).isSameAs(leaseAtOnce(copies).take());

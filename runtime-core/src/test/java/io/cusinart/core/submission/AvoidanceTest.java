@@ -269,7 +269,8 @@ final class AvoidanceTest {
             Position.ALONE,
             false,
             local.holders(),
-            new LateBinding.Delay(1 << 30, 0, 0));
+            new LateBinding.Delay(1 << 30, 0, 0),
+            null);
     AttemptPlacer placer = submitter.tasks.parts.placer;
 
     assertThat(

@@ -2,6 +2,7 @@ package io.cusinart.core.node.programs;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.cusinart.api.TaskId;
 import io.cusinart.core.code.BuildChoice;
 import io.cusinart.core.code.BuildLoader;
 import io.cusinart.core.code.BuildSelector;
@@ -17,6 +18,8 @@ import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.health.HealthCheck;
 import io.cusinart.core.internal.names.NameHost;
 import io.cusinart.core.internal.spawned.ActorHost;
+import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.membership.ProtocolPolicy;
 import io.cusinart.core.operator.debug.ChildRecorders;
 import io.cusinart.core.operator.debug.HotspotCommands;
 import io.cusinart.core.operator.debug.OutputSenders;
@@ -151,6 +154,13 @@ public final class WorkerSupport implements TaskScopes {
   @Override
   public PerWorker.Store perWorkerValuesOf(Request.RunTask task) {
     return values.storeOf(task.originOrNone().programOf(task.key().task()));
+  }
+
+  /** A submitter of release 15 would send the task again at once. */
+  @Override
+  public boolean holdsTasksWithoutCopy(TaskId task) {
+    NodeManager nodes = worker.kernel().service(NodeManager.class);
+    return nodes.protocolOf(task.submitter()).orElse(ProtocolPolicy.CURRENT) > 15;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.cusinart.core.submission.scheduling;
 
 import io.cusinart.core.submission.placement.ComputationHealth;
 import io.cusinart.core.submission.placement.Standing;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,9 @@ final class GrowthLimit implements Predicate<NodeView> {
 
   @Override
   public boolean test(NodeView node) {
-    if (!windows.hasCapacity(node, demand.lane())) {
+    LongPredicate hasCopy = demand.hasCopy();
+    if (!windows.hasCapacity(node, demand.lane())
+        || (hasCopy != null && !hasCopy.test(node.info().incarnation()))) {
       return false;
     }
     int tasks = windows.threadsIfGrown(node, demand.lane(), demand.request().computation());

@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a task is bound to a worker now or stays on its submitter. Thread-safe.
@@ -111,6 +113,7 @@ public final class LateBinding {
    * @param recalled whether it was recalled from a worker's queue, so that it prefers idle workers
    * @param holders the nodes that have its data, which it prefers; empty if it has none
    * @param delay its wait for busy holders
+   * @param hasCopy tests if an incarnation may have a copy of its captures for it; null if all do
    */
   public record Demand(
       TaskRequest request,
@@ -118,12 +121,13 @@ public final class LateBinding {
       Position position,
       boolean recalled,
       Set<NodeId> holders,
-      Delay delay) {
+      Delay delay,
+      @Nullable LongPredicate hasCopy) {
 
     /** Creates the demand of a task that does not wait for its holders. */
     public Demand(
         TaskRequest request, Lane lane, Position position, boolean recalled, Set<NodeId> holders) {
-      this(request, lane, position, recalled, holders, Delay.NONE);
+      this(request, lane, position, recalled, holders, Delay.NONE, null);
     }
 
     /** Creates the demand of a task that prefers no node. */

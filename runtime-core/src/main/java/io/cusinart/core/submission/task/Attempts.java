@@ -291,6 +291,7 @@ final class Attempts {
   /** Removes an attempt that was recalled. Its number is not used again. */
   void forget(int number) {
     all.removeIf(attempt -> attempt.number() == number);
+    poisonGuard.forget(number);
   }
 
   /** Ends the matching attempts on a node; returns whether there were any. */

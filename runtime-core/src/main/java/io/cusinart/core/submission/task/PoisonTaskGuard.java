@@ -38,6 +38,15 @@ public final class PoisonTaskGuard {
     begun = Set.copyOf(more);
   }
 
+  /** Forgets an attempt that was returned, so that the announced starts do not accumulate. */
+  void forget(int number) {
+    if (begun.contains(number)) {
+      var fewer = new HashSet<>(begun);
+      fewer.remove(number);
+      begun = Set.copyOf(fewer);
+    }
+  }
+
   /** Records that a node leaves the cluster in an orderly way. */
   void nodeLeaving(long incarnation) {
     var more = new HashSet<>(leaving);

@@ -31,7 +31,8 @@ final class HolderDelayTest {
             LateBinding.Position.ALONE,
             false,
             Set.of(new NodeId(holder)),
-            delay);
+            delay,
+            null);
     Optional<Decision.Chosen> chosen =
         binding
             .place(scheduler, view, demand, new SplittableRandom(1))
