@@ -316,6 +316,9 @@ final class ClientContractTest {
         Calls calls = create(client, "outage", lookUp(client, node));
         silent.pause();
         var _ = startWrites(calls);
+        if (client == ContractClient.STATE) {
+          assertThatThrownBy(node::close).hasMessageContaining("a write whose stage was ignored");
+        }
       }
     } finally {
       System.setErr(original);

@@ -130,6 +130,10 @@ final class HouseRulesTest {
           // On the caller of a spawned actor, while the node's unanswered calls are at their limit.
           "SpawnedActors.admit",
           "Tells.awaitOver",
+          // On the thread of a task or an actor that ends, until its ignored writes have replies.
+          "OpenWrites.awaitOutcome",
+          // On the thread of a task or a program that writes, close to a limit on open calls.
+          "OpenWrites.awaitRoom",
           // On a thread of its own, while a lost actor is restarted, for its timeout at most.
           "Location.replace",
           "ActorMonitor.askSpawner",

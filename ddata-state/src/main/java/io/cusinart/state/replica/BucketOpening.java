@@ -79,6 +79,10 @@ final class BucketOpening {
     gate.close(why);
   }
 
+  boolean isCrowded() {
+    return gate.isCrowded();
+  }
+
   boolean isClosed() {
     return gate.isClosed();
   }

@@ -65,6 +65,11 @@ final class StartGate {
     return closed.isPresent();
   }
 
+  /** Leaves a tenth of the room to reads, and to writers that cannot wait. */
+  boolean isCrowded() {
+    return !open && held.size() >= maxHeldCalls - maxHeldCalls / 10;
+  }
+
   /** Records that all buckets are loaded. The gate opens once no calls are held. */
   synchronized void allKnown() {
     allKnown = true;

@@ -50,6 +50,9 @@ public final class Tells {
   /** The actor for which the sender waits. With several threads, it is that of the latest wait. */
   private volatile @Nullable Receiver awaited;
 
+  /** The writes of the same sender, which end with its tells. Created on demand. */
+  private volatile @Nullable OpenWrites writes;
+
   /** Creates the tells of a sender that may live for long, so that each failure is also printed. */
   public Tells() {
     this(false, false);
@@ -64,6 +67,15 @@ public final class Tells {
   /** Tests if the sender is an actor, or a task below one. */
   boolean mayHoldActor() {
     return ofActor;
+  }
+
+  synchronized OpenWrites writes() {
+    OpenWrites known = writes;
+    if (known == null) {
+      known = new OpenWrites(this::isClosed);
+      writes = known;
+    }
+    return known;
   }
 
   /** Adds a tell, whose outcome must be passed to the result. */
@@ -120,7 +132,7 @@ public final class Tells {
   }
 
   /**
-   * Waits for the tells so far, and removes their failures.
+   * Waits for the tells and the ignored writes so far, and removes their failures.
    *
    * @param awaiting the actor that may be waiting for the caller; its tells are left alone
    * @param cautious whether other actors may be waiting for the caller, too
@@ -131,7 +143,12 @@ public final class Tells {
     for (Mark mark : markAllExcept(awaiting)) {
       await(mark, cautious);
     }
-    return takeFailures();
+    OpenWrites written = writes;
+    if (written == null) {
+      return takeFailures();
+    }
+    written.await();
+    return takeFailures().or(written::takeFailure);
   }
 
   private synchronized List<Mark> markAllExcept(@Nullable UUID actor) {

@@ -64,6 +64,11 @@ final class ClientCalls {
     this.sender = sender;
   }
 
+  /** Leaves a tenth of the room to reads, and to writers that cannot wait. */
+  synchronized boolean isCrowded() {
+    return !closed && (open >= MAX_OPEN / 10 * 9 || addedUp >= MAX_ADDED_UP / 10 * 9);
+  }
+
   /** Sends an operation after the earlier calls to its name. */
   <R extends @Nullable Object> CompletionStage<R> submit(
       ClientOperation operation, Function<Outcome, R> result) {

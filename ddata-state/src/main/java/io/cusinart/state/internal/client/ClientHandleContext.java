@@ -6,6 +6,7 @@ import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.internal.WriteCompletion;
 import io.cusinart.state.internal.handles.ElementChanges;
 import io.cusinart.state.internal.handles.ElementCount;
 import io.cusinart.state.internal.handles.ElementKey;
@@ -28,7 +29,8 @@ import java.util.function.Supplier;
  * The context of a handle on a client. It sends encoded operations, and runs the function of an
  * update here, so workers need neither the client's functions nor its classes. Immutable.
  */
-record ClientHandleContext(ClientState state, ValueCodec values, Descriptor handle)
+record ClientHandleContext(
+    ClientState state, ValueCodec values, Descriptor handle, WriteCompletion completion)
     implements HandleContext {
 
   @Override
@@ -48,7 +50,12 @@ record ClientHandleContext(ClientState state, ValueCodec values, Descriptor hand
 
   @Override
   public HandleContext withLevel(Consistency newLevel) {
-    return new ClientHandleContext(state, values, handle.at(Level.of(newLevel)));
+    return new ClientHandleContext(state, values, handle.at(Level.of(newLevel)), completion);
+  }
+
+  @Override
+  public HandleContext withCompletion(WriteCompletion newCompletion) {
+    return new ClientHandleContext(state, values, handle, newCompletion);
   }
 
   private <R> CompletionStage<R> ask(int type, ElementKey element, Function<Outcome, R> result) {

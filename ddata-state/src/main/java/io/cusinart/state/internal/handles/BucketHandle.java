@@ -39,6 +39,6 @@ public abstract class BucketHandle<V> implements Replicated<V> {
 
   @Override
   public final CompletionStage<Void> delete() {
-    return context.delete().thenAccept(_ -> {});
+    return context.watch(() -> context.delete().thenAccept(_ -> {}));
   }
 }

@@ -118,7 +118,7 @@ public abstract class CollectionHandle<K, V> implements Replicated<V> {
   }
 
   public final CompletionStage<Void> remove(K element) {
-    return withKey(element, context::remove);
+    return context.watch(() -> withKey(element, context::remove));
   }
 
   @Override
@@ -130,6 +130,6 @@ public abstract class CollectionHandle<K, V> implements Replicated<V> {
 
   @Override
   public final CompletionStage<Void> delete() {
-    return context.delete().thenAccept(_ -> {});
+    return context.watch(() -> context.delete().thenAccept(_ -> {}));
   }
 }

@@ -49,7 +49,7 @@ public abstract class Counter extends Handle<Long> {
   }
 
   public CompletionStage<Long> increment(long by) {
-    return context.increment(by);
+    return context.watch(() -> context.increment(by));
   }
 
   /** A counter that can only grow. */

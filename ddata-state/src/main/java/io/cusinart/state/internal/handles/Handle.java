@@ -41,11 +41,12 @@ public abstract class Handle<V> extends BucketHandle<V> {
 
   @Override
   public CompletionStage<V> update(UnaryOperator<V> change) {
-    return context.update(builder -> {
-      V before = value(builder.before());
-      V after = change.apply(before);
-      write(builder, before, after);
-      return after;
-    });
+    return context.watch(() ->
+        context.update(builder -> {
+          V before = value(builder.before());
+          V after = change.apply(before);
+          write(builder, before, after);
+          return after;
+        }));
   }
 }

@@ -15,6 +15,8 @@ import java.util.concurrent.Flow;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The common part of all handles: reads and writes one name of one kind. Immutable. */
 public interface HandleContext {
@@ -31,8 +33,14 @@ public interface HandleContext {
   HandleContext withLevel(Consistency newLevel);
 
   /** Returns a context whose writes complete by a rule. On a client, its worker decides. */
-  default HandleContext withCompletion(WriteCompletion newCompletion) {
-    return this;
+  HandleContext withCompletion(WriteCompletion newCompletion);
+
+  WriteCompletion completion();
+
+  /** Makes a write of the handle's user; see {@link WriteCompletion#watch}. */
+  default <R extends @Nullable Object> CompletionStage<R> watch(
+      Supplier<CompletionStage<R>> write) {
+    return completion().watch(write);
   }
 
   /**

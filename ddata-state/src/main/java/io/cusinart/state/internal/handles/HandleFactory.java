@@ -97,6 +97,6 @@ public record HandleFactory(
 
   @Override
   public CompletionStage<Optional<StateEntry>> delete(String name, Consistency consistency) {
-    return completion.of(state.delete(name, consistency), consistency);
+    return completion.watch(() -> completion.of(state.delete(name, consistency), consistency));
   }
 }

@@ -219,7 +219,7 @@ final class MultiValue<T> extends BucketHandle<Optional<T>> implements Versioned
 
   @Override
   public CompletionStage<Optional<T>> update(UnaryOperator<Optional<T>> change) {
-    return context.update(builder -> update(builder, change));
+    return context.watch(() -> context.update(builder -> update(builder, change)));
   }
 
   private Optional<T> update(DeltaBuilder builder, UnaryOperator<Optional<T>> change) {
@@ -283,12 +283,13 @@ final class MultiValue<T> extends BucketHandle<Optional<T>> implements Versioned
   }
 
   private CompletionStage<Void> overwrite(T value, BiConsumer<DeltaBuilder, EncodedValue> write) {
-    return Handle.staged(() -> {
-      EncodedValue bytes = context.values().encode(value);
-      return context
-          .update(Handle.withoutResult(builder -> write.accept(builder, bytes)))
-          .thenAccept(_ -> {});
-    });
+    return context.watch(() ->
+        Handle.staged(() -> {
+          EncodedValue bytes = context.values().encode(value);
+          return context
+              .update(Handle.withoutResult(builder -> write.accept(builder, bytes)))
+              .thenAccept(_ -> {});
+        }));
   }
 
   /**

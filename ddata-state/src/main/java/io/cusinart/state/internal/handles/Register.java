@@ -41,24 +41,25 @@ final class Register<T> extends BucketHandle<Optional<T>> implements LwwRegister
 
   @Override
   public CompletionStage<Optional<T>> update(UnaryOperator<Optional<T>> change) {
-    return context.update(builder -> {
-      Optional<DecodedValue<T>> before =
-          latest(builder.before())
-              .map(stored -> new DecodedValue<>(context.values(), stored, name()));
-      List<DecodedValue<T>> read = before.stream().toList();
-      var update = new ValueUpdate(context.values(), name(), read);
-      Optional<T> after = change.apply(before.map(DecodedValue::value));
-      if (after.isEmpty()) {
-        before.ifPresent(_ -> builder.remove(context.key()));
-      } else if (before.isEmpty() || before.get().isReplacedBy(after.get())) {
-        builder.put(context.key(), update.replaceAll(read, after.get()));
-      }
-      return after;
-    });
+    return context.watch(() ->
+        context.update(builder -> {
+          Optional<DecodedValue<T>> before =
+              latest(builder.before())
+                  .map(stored -> new DecodedValue<>(context.values(), stored, name()));
+          List<DecodedValue<T>> read = before.stream().toList();
+          var update = new ValueUpdate(context.values(), name(), read);
+          Optional<T> after = change.apply(before.map(DecodedValue::value));
+          if (after.isEmpty()) {
+            before.ifPresent(_ -> builder.remove(context.key()));
+          } else if (before.isEmpty() || before.get().isReplacedBy(after.get())) {
+            builder.put(context.key(), update.replaceAll(read, after.get()));
+          }
+          return after;
+        }));
   }
 
   @Override
   public CompletionStage<Void> set(T value) {
-    return Handle.staged(() -> context.set(context.values().encode(value)));
+    return context.watch(() -> Handle.staged(() -> context.set(context.values().encode(value))));
   }
 }

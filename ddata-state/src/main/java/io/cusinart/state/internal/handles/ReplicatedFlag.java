@@ -43,11 +43,11 @@ final class ReplicatedFlag extends Handle<Boolean> implements Flag {
 
   @Override
   public CompletionStage<Void> enable() {
-    return context.set(EncodedValue.EMPTY);
+    return context.watch(() -> context.set(EncodedValue.EMPTY));
   }
 
   @Override
   public CompletionStage<Void> disable() {
-    return context.clear();
+    return context.watch(() -> context.clear());
   }
 }

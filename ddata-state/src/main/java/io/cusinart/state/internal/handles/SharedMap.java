@@ -43,15 +43,17 @@ public final class SharedMap<K, V> extends CollectionHandle<K, Map<K, V>> implem
 
   @Override
   public CompletionStage<Map<K, V>> update(UnaryOperator<Map<K, V>> change) {
-    return context.updateParts(parts -> {
-      var update = new CollectionUpdate<K>(context, parts);
-      return update.changesTo(change.apply(update.asMap()));
-    });
+    return context.watch(() ->
+        context.updateParts(parts -> {
+          var update = new CollectionUpdate<K>(context, parts);
+          return update.changesTo(change.apply(update.asMap()));
+        }));
   }
 
   @Override
   public CompletionStage<Void> put(K key, V value) {
-    return withNewKey(key, at -> context.put(at, context.values().encode(value)));
+    return context.watch(
+        () -> withNewKey(key, at -> context.put(at, context.values().encode(value))));
   }
 
   @Override

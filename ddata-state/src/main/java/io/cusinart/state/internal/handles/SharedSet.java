@@ -38,15 +38,16 @@ public final class SharedSet<E> extends CollectionHandle<E, Set<E>> implements O
 
   @Override
   public CompletionStage<Set<E>> update(UnaryOperator<Set<E>> change) {
-    return context.updateParts(parts -> {
-      var update = new CollectionUpdate<E>(context, parts);
-      return update.changesTo(change.apply(update.asSet()));
-    });
+    return context.watch(() ->
+        context.updateParts(parts -> {
+          var update = new CollectionUpdate<E>(context, parts);
+          return update.changesTo(change.apply(update.asSet()));
+        }));
   }
 
   @Override
   public CompletionStage<Void> add(E element) {
-    return withNewKey(element, key -> context.put(key, EncodedValue.EMPTY));
+    return context.watch(() -> withNewKey(element, key -> context.put(key, EncodedValue.EMPTY)));
   }
 
   @Override
