@@ -134,6 +134,9 @@ final class HouseRulesTest {
           "OpenWrites.awaitOutcome",
           // On the thread of a task or a program that writes, close to a limit on open calls.
           "OpenWrites.awaitRoom",
+          // On the thread of a user who waits for a command.
+          "WriteFuture.join",
+          "WriteFuture.get",
           // On a thread of its own, while a lost actor is restarted, for its timeout at most.
           "Location.replace",
           "ActorMonitor.askSpawner",

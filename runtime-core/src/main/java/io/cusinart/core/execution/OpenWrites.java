@@ -43,6 +43,9 @@ public final class OpenWrites {
 
     /** Tests if the writer has got the outcome, or has arranged to get it. */
     boolean isSeen();
+
+    /** Records that the write has failed, but is no longer in the list. */
+    default void onDropped() {}
   }
 
   private final BooleanSupplier ended;
@@ -106,6 +109,14 @@ public final class OpenWrites {
     return watched;
   }
 
+  /** Like {@link #watch}, for an API that returns a future. Each dependent counts as a look. */
+  public <T extends @Nullable Object> CompletableFuture<T> watchFuture(CompletableFuture<T> write) {
+    var watched = new WriteFuture<>(write, ended);
+    var _ = write.whenComplete(watched::onOutcome);
+    add(watched);
+    return watched;
+  }
+
   private static boolean hasSucceeded(CompletableFuture<?> outcome) {
     return outcome.isDone() && !outcome.isCompletedExceptionally();
   }
@@ -124,10 +135,13 @@ public final class OpenWrites {
     int failures = 0;
     for (Write each : writes) {
       CompletableFuture<?> outcome = each.outcome();
-      if (!each.isSeen()
-          && (!outcome.isDone()
-              || (outcome.isCompletedExceptionally() && failures++ < MAX_FAILURES))) {
+      if (each.isSeen() || hasSucceeded(outcome)) {
+        continue;
+      }
+      if (!outcome.isDone() || failures++ < MAX_FAILURES) {
         kept.add(each);
+      } else {
+        each.onDropped();
       }
     }
     writes = kept;

@@ -87,6 +87,29 @@ final class OpenWritesTest {
   }
 
   @Test
+  void futureThatHasFailedBeforeAllOfGetsItCountsAsHandled() {
+    CompletableFuture<Integer> failed = writes.watchFuture(CompletableFuture.failedFuture(FULL));
+
+    assertThatThrownBy(CompletableFuture.allOf(failed)::join).hasCause(FULL);
+    assertThat(writes.takeFailure()).isEmpty();
+  }
+
+  @Test
+  void futureIsReportedUnlessItsFailureWasInspected() {
+    assertThat(writes.watchFuture(CompletableFuture.failedFuture(FULL)).exceptionNow())
+        .isSameAs(FULL);
+    assertThat(writes.takeFailure()).isEmpty();
+
+    var reply = new CompletableFuture<Integer>();
+    CompletableFuture<Integer> ignored = writes.watchFuture(reply);
+    assertThat(ignored.isDone()).isFalse();
+    reply.completeExceptionally(FULL);
+
+    assertThat(writes.takeFailure()).isPresent();
+    assertThatThrownBy(ignored::join).hasCause(FULL);
+  }
+
+  @Test
   void onlyAThreadOfTheProgramWaitsForRoom() throws InterruptedException {
     assertThat(checksForRoomOn(Thread.ofPlatform().daemon(false))).isEqualTo(3);
     assertThat(checksForRoomOn(Thread.ofVirtual())).isOne();

@@ -1,6 +1,7 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.execution.OpenWrites;
 import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.Scheduler;
@@ -63,6 +64,21 @@ final class EntityClient {
   <R> CompletableFuture<R> ask(String id, EntityRequest<R> request) {
     Objects.requireNonNull(id, "id");
     return failOnClose(true, () -> enqueue(id, request));
+  }
+
+  /** Sends a user's command, which is a {@linkplain #write write} unless it is a query. */
+  <C, R> CompletableFuture<R> ask(String id, C command, EntityRequest<R> request) {
+    return command instanceof Query ? ask(id, request) : write(() -> ask(id, request));
+  }
+
+  /** Makes a call that may change an entity. A task waits for room, and cannot ignore a failure. */
+  <R> CompletableFuture<R> write(Supplier<CompletableFuture<R>> call) {
+    OpenWrites ofTask = OpenWrites.ofCaller();
+    if (ofTask == null) {
+      return call.get();
+    }
+    OpenWrites.awaitRoom(waiting::isCrowded);
+    return ofTask.watchFuture(call.get());
   }
 
   /** Starts a request that fails when this client is closed. */

@@ -44,6 +44,11 @@ final class RequestQueues {
         : Optional.empty();
   }
 
+  /** Leaves a tenth of the room to queries, and to callers that cannot wait. */
+  synchronized boolean isCrowded() {
+    return !closed && requests >= maxRequests - maxRequests / 10;
+  }
+
   private synchronized boolean add(String id, QueuedRequest<?> request) {
     if (requests >= maxRequests) {
       return false;
