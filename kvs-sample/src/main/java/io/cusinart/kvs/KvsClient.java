@@ -1,6 +1,7 @@
 package io.cusinart.kvs;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.execution.OpenWrites;
 import io.cusinart.core.joining.client.ClientSettings;
 import io.cusinart.core.joining.client.ClusterFinder;
 import io.cusinart.core.node.Extensions;
@@ -194,8 +195,12 @@ public final class KvsClient implements AutoCloseable {
   /** Sets a key if the condition holds. */
   public CompletionStage<KvsUpdate> put(
       Bytes key, Bytes value, Condition condition, Lifetime lifetime) {
-    return run(new Operation.Put(copyOf(key), copyOf(value), copyOf(condition), lifetime, false))
-        .thenApply(result -> new KvsUpdate(result.done(), result.number() == 1, result.version()));
+    return watched(
+        key,
+        () ->
+            run(new Operation.Put(copyOf(key), copyOf(value), copyOf(condition), lifetime, false))
+                .thenApply(result ->
+                    new KvsUpdate(result.done(), result.number() == 1, result.version())));
   }
 
   /** Deletes a key. Returns whether it was there. */
@@ -205,20 +210,28 @@ public final class KvsClient implements AutoCloseable {
 
   /** Deletes a key if the condition holds. Returns whether it was deleted. */
   public CompletionStage<Boolean> delete(Bytes key, Condition condition) {
-    return run(new Operation.Delete(copyOf(key), copyOf(condition), false))
-        .thenApply(OperationResult::done);
+    return watched(
+        key,
+        () ->
+            run(new Operation.Delete(copyOf(key), copyOf(condition), false))
+                .thenApply(OperationResult::done));
   }
 
   /** Adds to an integer in decimal digits and returns the sum. An absent key counts as 0. */
   public CompletionStage<Long> increment(Bytes key, long delta) {
-    return run(new Operation.Increment(copyOf(key), delta)).thenApply(OperationResult::number);
+    return watched(
+        key,
+        () -> run(new Operation.Increment(copyOf(key), delta)).thenApply(OperationResult::number));
   }
 
   /** Lets a key expire after this time. Returns whether it is there. */
   public CompletionStage<Boolean> expire(Bytes key, Duration timeToLive) {
     var lifetime = Lifetime.ofMillis(timeToLive.toMillis());
-    return run(new Operation.Expire(copyOf(key), lifetime, DeadlineChange.ANY, false))
-        .thenApply(OperationResult::done);
+    return watched(
+        key,
+        () ->
+            run(new Operation.Expire(copyOf(key), lifetime, DeadlineChange.ANY, false))
+                .thenApply(OperationResult::done));
   }
 
   /** Returns the number of keys. */
@@ -231,15 +244,29 @@ public final class KvsClient implements AutoCloseable {
    * RuntimeFailure.Indeterminate}, because others may have been cleared.
    */
   public CompletionStage<Long> clear() {
-    return write(() -> sum(new Operation.Clear()))
-        .exceptionallyCompose(thrown -> {
-          Throwable cause = StoreClient.causeOf(thrown);
-          return CompletableFuture.failedStage(
-              cause instanceof RuntimeFailure.Unavailable
-                  ? new RuntimeFailure.Indeterminate(
-                      "some keys may have been deleted: " + cause.getMessage())
-                  : cause);
-        });
+    return watched(
+        write(() -> sum(new Operation.Clear()))
+            .exceptionallyCompose(thrown -> {
+              Throwable cause = StoreClient.causeOf(thrown);
+              return CompletableFuture.failedStage(
+                  cause instanceof RuntimeFailure.Unavailable
+                      ? new RuntimeFailure.Indeterminate(
+                          "some keys may have been deleted: " + cause.getMessage())
+                      : cause);
+            }));
+  }
+
+  /** Makes a user's write. A task waits for room, and cannot ignore a failure. */
+  private <T> CompletionStage<T> watched(Bytes key, Supplier<CompletionStage<T>> write) {
+    if (OpenWrites.ofCaller() != null) {
+      OpenWrites.awaitRoom(() -> store.isCrowded(key));
+    }
+    return watched(write.get());
+  }
+
+  private static <T> CompletionStage<T> watched(CompletionStage<T> write) {
+    OpenWrites ofTask = OpenWrites.ofCaller();
+    return ofTask == null ? write : ofTask.watch(write);
   }
 
   private CompletionStage<Long> sum(Operation operation) {

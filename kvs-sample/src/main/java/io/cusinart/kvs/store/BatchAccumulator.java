@@ -42,6 +42,10 @@ final class BatchAccumulator {
     return queue.send(batch, batch.sizeBytes());
   }
 
+  boolean isCrowded() {
+    return queue.isCrowded();
+  }
+
   private static StoreBatch join(List<StoreBatch> batches) {
     var operations = new ArrayList<Operation>(batches.size());
     batches.forEach(each -> operations.addAll(each.operations()));

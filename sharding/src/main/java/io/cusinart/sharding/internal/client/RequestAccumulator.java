@@ -84,6 +84,11 @@ public final class RequestAccumulator<Q, R> {
     return call.reply;
   }
 
+  /** Tests if the queue is half full, so that callers who can wait should leave it to others. */
+  public synchronized boolean isCrowded() {
+    return waiting.size() >= MAX_WAITING / 2 || waitingBytes > maxWaitingBytes / 2;
+  }
+
   private void start(List<Call<Q, R>> calls) {
     if (calls.isEmpty()) {
       return;
