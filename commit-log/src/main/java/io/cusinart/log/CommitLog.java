@@ -3,6 +3,7 @@ package io.cusinart.log;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.execution.OpenWrites;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.client.LogCursor;
 import io.cusinart.log.internal.machine.LogFailure;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -74,10 +76,16 @@ public final class CommitLog {
       String producer, long sequence, List<CommitLogRecord> records) {
     try {
       Operation request = requestOf(producer, sequence, records);
-      return send(request, AppendWindow.TIMEOUT, logs.client()::execute);
+      return watched(send(request, AppendWindow.TIMEOUT, logs.client()::execute), () -> false);
     } catch (LogFailure refused) {
-      return refuse(refused);
+      return watched(refuse(refused), () -> false);
     }
+  }
+
+  /** Keeps a task from ignoring the failure of an append, unless it was reported otherwise. */
+  static CompletionStage<Long> watched(CompletionStage<Long> append, BooleanSupplier reported) {
+    OpenWrites ofTask = OpenWrites.ofCaller();
+    return ofTask == null ? append : ofTask.watch(append, reported);
   }
 
   /**

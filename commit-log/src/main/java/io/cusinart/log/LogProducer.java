@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public final class LogProducer implements AutoCloseable {
   private final AppendWindow window;
   private final Duration maxBlock;
   private final IdempotentSender sender;
+  private final AtomicLong failedFlushes = new AtomicLong();
 
   /** The latest append that was queued, which ends after all others. */
   private volatile CompletionStage<Result> last =
@@ -63,13 +65,19 @@ public final class LogProducer implements AutoCloseable {
       if (earlier != null) {
         throw IdempotentSender.stoppedBy(earlier);
       }
-      return log.send(log.requestOf("", 0, records), maxBlock, this::enqueue);
+      return watched(log.send(log.requestOf("", 0, records), maxBlock, this::enqueue));
     } catch (LogFailure refused) {
       if (earlier == null) {
         refusal = refused;
       }
-      return log.refuse(refused);
+      return watched(log.refuse(refused));
     }
+  }
+
+  /** A flush that throws reports the failures of all appends before it. */
+  private CompletionStage<Long> watched(CompletionStage<Long> append) {
+    long before = failedFlushes.get();
+    return CommitLog.watched(append, () -> failedFlushes.get() > before);
   }
 
   private synchronized CompletionStage<Result> enqueue(Operation append) {
@@ -91,6 +99,7 @@ public final class LogProducer implements AutoCloseable {
       failure = first == null ? failed : first;
     }
     if (failure != null) {
+      failedFlushes.incrementAndGet();
       throw failure.toRuntimeFailure();
     }
   }

@@ -100,11 +100,17 @@ public final class OpenWrites {
 
   /** Adds a write, and returns the stage that its writer must get instead. */
   public <T extends @Nullable Object> CompletionStage<T> watch(CompletionStage<T> write) {
+    return watch(write, () -> false);
+  }
+
+  /** Adds a write whose failure may also reach the writer in another way, which a test tells. */
+  public <T extends @Nullable Object> CompletionStage<T> watch(
+      CompletionStage<T> write, BooleanSupplier reported) {
     CompletableFuture<T> outcome = write.toCompletableFuture();
     if (hasSucceeded(outcome)) {
       return write;
     }
-    var watched = new WriteStage<>(write, outcome);
+    var watched = new WriteStage<>(write, outcome, reported);
     add(watched);
     return watched;
   }

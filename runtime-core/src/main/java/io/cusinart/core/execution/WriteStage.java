@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,13 +22,15 @@ import org.jspecify.annotations.Nullable;
 final class WriteStage<T extends @Nullable Object> implements CompletionStage<T>, OpenWrites.Write {
   private final CompletionStage<T> stage;
   private final CompletableFuture<?> outcome;
+  private final BooleanSupplier reported;
 
   /** The stage of the write itself, from which this one may be derived. */
   private final WriteStage<?> first;
 
   private volatile boolean seen;
 
-  WriteStage(CompletionStage<T> stage, CompletableFuture<?> outcome) {
+  WriteStage(CompletionStage<T> stage, CompletableFuture<?> outcome, BooleanSupplier reported) {
+    this.reported = reported;
     this.stage = stage;
     this.outcome = outcome;
     this.first = this;
@@ -36,6 +39,7 @@ final class WriteStage<T extends @Nullable Object> implements CompletionStage<T>
   private WriteStage(CompletionStage<T> stage, WriteStage<?> first) {
     this.stage = stage;
     this.outcome = first.outcome;
+    this.reported = first.reported;
     this.first = first;
   }
 
@@ -46,7 +50,7 @@ final class WriteStage<T extends @Nullable Object> implements CompletionStage<T>
 
   @Override
   public boolean isSeen() {
-    return seen;
+    return seen || reported.getAsBoolean();
   }
 
   private CompletionStage<T> look() {
