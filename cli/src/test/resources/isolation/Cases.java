@@ -202,6 +202,26 @@ class Cases {
       range(3_000).forEach(task.state().orSet(key)::add);
       return key;
     }, name + "-set").join().transform(key -> client.services().service(io.cusinart.api.state.StateManager.class).orSet(key).blocking().size()));
+    ignoredWrites(client.engine(), name);
+  }
+
+  static void ignoredWrites(ExecutionEngine engine, String name) {
+    DistributedComputation<String, String> ignoring = (store, task) -> {
+      switch (store) {
+        case "state" -> task.state().flag(name).enable();
+        case "entities" -> task.service(Entities.class).stored("total", new Total(0)).ask(name, 1L, "");
+        case "kvs" -> task.service(KvsClient.class).increment(io.cusinart.kvs.store.Bytes.of(name), 1);
+        default -> task.service(CommitLogs.class).get("missing").append("ada", "lost");
+      }
+      return "succeeded";
+    };
+    IO.println("ignored: " + java.util.stream.Stream.of("state", "entities", "kvs", "log").filter(store -> {
+      try {
+        return engine.submit(ignoring, store).join().isEmpty();
+      } catch (RuntimeFailure failed) {
+        return failed.getMessage().contains("a write whose stage was ignored has failed");
+      }
+    }).toList());
   }
 
   static void choices(ExecutionEngine engine) {

@@ -175,6 +175,7 @@ final class IsolationIT {
           .containsSubsequence(FEATURES)
           .contains("stores: [5, 4, value, signed in, 1] 5", "unawaited: 3000", "caught: fallback");
       assertThat(String.join("\n", lines))
+          .contains("ignored: [state, entities, kvs, log]")
           .containsPattern("declared: 300, java.lang.OutOfMemoryError.*heap of 576 MiB")
           .containsPattern("huge: .*rejected.*MiB to spare")
           .containsPattern("object: .*cannot get the Cases.Pool of its worker");
