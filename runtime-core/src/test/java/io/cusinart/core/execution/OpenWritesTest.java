@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class OpenWritesTest {
 
-  private static final RuntimeFailure FULL =
+  private final RuntimeFailure full =
       new RuntimeFailure.Unavailable("full", Duration.ofSeconds(3));
 
   private final OpenWrites writes = new OpenWrites(() -> false);
 
   private CompletionStage<Integer> failedWrite() {
-    return writes.watch(CompletableFuture.<Integer>failedStage(FULL));
+    return writes.watch(CompletableFuture.<Integer>failedStage(full));
   }
 
   @Test
@@ -47,7 +47,7 @@ final class OpenWritesTest {
   void eachWayToGetAFailureHandlesIt() {
     List<Function<CompletionStage<Integer>, Object>> ways =
         List.of(
-            CompletionStage::toCompletableFuture,
+            stage -> stage.toCompletableFuture().isDone(),
             stage -> stage.handle((_, _) -> 0),
             stage -> stage.whenComplete((_, _) -> {}),
             stage -> stage.exceptionally(_ -> 0),
@@ -88,25 +88,25 @@ final class OpenWritesTest {
 
   @Test
   void futureThatHasFailedBeforeAllOfGetsItCountsAsHandled() {
-    CompletableFuture<Integer> failed = writes.watchFuture(CompletableFuture.failedFuture(FULL));
+    CompletableFuture<Integer> failed = writes.watchFuture(CompletableFuture.failedFuture(full));
 
-    assertThatThrownBy(CompletableFuture.allOf(failed)::join).hasCause(FULL);
+    assertThatThrownBy(CompletableFuture.allOf(failed)::join).hasCause(full);
     assertThat(writes.takeFailure()).isEmpty();
   }
 
   @Test
   void futureIsReportedUnlessItsFailureWasInspected() {
-    assertThat(writes.watchFuture(CompletableFuture.failedFuture(FULL)).exceptionNow())
-        .isSameAs(FULL);
+    assertThat(writes.watchFuture(CompletableFuture.failedFuture(full)).exceptionNow())
+        .isSameAs(full);
     assertThat(writes.takeFailure()).isEmpty();
 
     var reply = new CompletableFuture<Integer>();
     CompletableFuture<Integer> ignored = writes.watchFuture(reply);
     assertThat(ignored.isDone()).isFalse();
-    reply.completeExceptionally(FULL);
+    reply.completeExceptionally(full);
 
     assertThat(writes.takeFailure()).isPresent();
-    assertThatThrownBy(ignored::join).hasCause(FULL);
+    assertThatThrownBy(ignored::join).hasCause(full);
   }
 
   @Test

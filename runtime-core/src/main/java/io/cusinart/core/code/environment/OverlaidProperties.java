@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * the JVM, and removes the program's value. All methods are overridden, because {@link Properties}
  * reads a private map. Thread-safe.
  */
+@SuppressWarnings("UnsynchronizedOverridesSynchronized") // Properties reads without a lock too.
 final class OverlaidProperties extends Properties {
   private static final long serialVersionUID = 1L;
 
