@@ -20,8 +20,8 @@ import java.util.Objects;
  * rebuilt; Java serialization itself is never used.
  *
  * <p>Tasks run on copies, each of which serves one input at a time, so the submitter never sees
- * their changes. A computation is refused if its code evidently needs the original, as when it
- * only writes to a captured list, or reads a static field that the program has changed.
+ * their changes. A computation is refused if its code evidently needs the original, as when it only
+ * writes to a captured list, or reads a static field that the program has changed.
  *
  * @param <I> type of the input, which is sent to the node and must therefore be of an allowed class
  * @param <O> type of the result, which is sent back and must be of an allowed class too

@@ -17,8 +17,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class OpenWritesTest {
 
-  private final RuntimeFailure full =
-      new RuntimeFailure.Unavailable("full", Duration.ofSeconds(3));
+  private final RuntimeFailure full = new RuntimeFailure.Unavailable("full", Duration.ofSeconds(3));
 
   private final OpenWrites writes = new OpenWrites(() -> false);
 

@@ -1,5 +1,7 @@
 package io.cusinart.core.code.environment;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.File;
 import java.nio.charset.Charset;
 import java.util.Map;
@@ -64,7 +66,7 @@ public final class JdkProperties {
     return value.equals(own)
         || switch (name) {
           case "user.timezone" -> isDefaultZone(TimeZone.getTimeZone(value));
-          case "file.encoding" -> Charset.defaultCharset().equals(Charset.forName(value, null));
+          case "file.encoding" -> Charset.forName(own, UTF_8).equals(Charset.forName(value, null));
           case "java.io.tmpdir", "user.dir" -> new File(value).equals(new File(own));
           default -> false;
         };
