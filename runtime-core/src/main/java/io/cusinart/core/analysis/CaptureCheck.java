@@ -67,7 +67,7 @@ public final class CaptureCheck {
         : mistake.describe(nameOf(variable), requireNonNull(variable.siteOf(mistake.evidence)));
   }
 
-  /** A program may well seed one generator anew for each task. */
+  /** A program may well seed one generator again for each task. */
   private boolean wasSent(Object generator) {
     Object state = encoder.apply(generator);
     return state.equals(sentGenerators.put(generator, state));

@@ -1,6 +1,6 @@
 package io.cusinart.core.analysis;
 
-/** How a task gets to a method, which decides what its instructions are evidence of. */
+/** The way in which a task reaches a method. It decides if the method can cause a refusal. */
 enum Reach {
   /** The function's own code. A write here is meant for the program. */
   FUNCTION,

@@ -42,7 +42,7 @@ public final class StaticCheck {
   /**
    * Creates the check of one program.
    *
-   * @param shipped tests if workers load the program's classes anew, and may block. Otherwise they
+   * @param shipped tests if workers load the program's classes again, and may block. Otherwise they
    *     share its fields, or have a {@code main} of their own
    * @param passedProperties the properties that the program passes to its tasks
    */
