@@ -7,7 +7,7 @@ import java.util.Optional;
  * Encodes and decodes the values of a journal. A value that is stored after another under the same
  * name must include it, as successive versions of a CRDT replica do.
  */
-interface Codec<T> {
+public interface Codec<T> {
 
   /** Encodes the whole value. */
   byte[] encode(T value);

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +51,9 @@ final class Journal<T> implements AutoCloseable {
    */
   private final SequencedMap<String, Stored<T>> stored = new LinkedHashMap<>();
 
-  private final SegmentWriter segments;
+  /** Null until the first value is written, so that a journal can be opened on a full disk. */
+  private @Nullable SegmentWriter segments;
+
   private long liveBytes;
 
   private Journal(Disk disk, Codec<T> codec, Settings settings, Optional<Recovery> found)
@@ -59,12 +62,13 @@ final class Journal<T> implements AutoCloseable {
     this.codec = codec;
     this.settings = settings;
     found.ifPresent(recovery -> restore(recovery.values()));
-    var files = new SegmentWriter.Settings(settings.segmentBytes(), settings.clock());
-    var content = new SegmentContent();
-    this.segments =
-        found.isPresent()
-            ? SegmentWriter.resume(disk, files, content, found.get().segments())
-            : SegmentWriter.create(disk, files, content);
+    if (found.isPresent()) {
+      segments = SegmentWriter.resume(disk, files(), new SegmentContent(), found.get().segments());
+    }
+  }
+
+  private SegmentWriter.Settings files() {
+    return new SegmentWriter.Settings(settings.segmentBytes(), settings.clock());
   }
 
   /** The owner, with which each segment begins. */
@@ -163,16 +167,25 @@ final class Journal<T> implements AutoCloseable {
    *     must no longer be used
    */
   void write(FrameBuilder<T> frame) throws IOException {
-    compact(frame);
+    if (segments == null && !frame.isEmpty()) {
+      segments = SegmentWriter.create(disk, files(), new SegmentContent());
+    }
+    if (segments != null) {
+      append(segments, frame);
+    }
+  }
+
+  private void append(SegmentWriter segments, FrameBuilder<T> frame) throws IOException {
+    compact(segments, frame);
     segments.reserve(frame.size());
-    int oldest = oldestAfter(frame);
+    int oldest = oldestAfter(frame, segments.segment());
     segments.append(frame.entries(), oldest);
-    frame.parts().forEach(this::recordStored);
+    frame.parts().forEach((name, part) -> recordStored(name, part, segments.segment()));
     segments.deleteBefore(oldest);
   }
 
   /** Copies values from the oldest segment into a frame, so that the segment can be deleted. */
-  private void compact(FrameBuilder<T> frame) {
+  private void compact(SegmentWriter segments, FrameBuilder<T> frame) {
     if (segments.length() <= 2 * liveBytes + 2L * settings.segmentBytes()) {
       return;
     }
@@ -190,16 +203,16 @@ final class Journal<T> implements AutoCloseable {
     }
   }
 
-  private int oldestAfter(FrameBuilder<T> frame) {
+  private int oldestAfter(FrameBuilder<T> frame, int current) {
     for (var each : stored.entrySet()) {
       if (!frame.hasWhole(each.getKey())) {
         return each.getValue().segment();
       }
     }
-    return segments.segment();
+    return current;
   }
 
-  private void recordStored(String name, FrameBuilder.Part<T> part) {
+  private void recordStored(String name, FrameBuilder.Part<T> part, int segment) {
     Stored<T> known = stored.get(name);
     liveBytes += part.bytes();
     if (!part.whole() && known != null) {
@@ -211,7 +224,7 @@ final class Journal<T> implements AutoCloseable {
       stored.remove(name);
       liveBytes -= known.wholeBytes() + known.changeBytes();
     }
-    stored.putLast(name, new Stored<>(part.value(), segments.segment(), part.bytes(), 0));
+    stored.putLast(name, new Stored<>(part.value(), segment, part.bytes(), 0));
   }
 
   /** Describes a failure of the disk, and what to do if that is known, as part of a sentence. */
@@ -221,7 +234,7 @@ final class Journal<T> implements AutoCloseable {
 
   /** Releases the disk. */
   long sizeBytes() {
-    return segments.length();
+    return segments == null ? 0 : segments.length();
   }
 
   @Override

@@ -2,13 +2,11 @@ package io.cusinart.state.journal;
 
 import com.typesafe.config.Config;
 import io.cusinart.core.membership.MemberObserver;
-import io.cusinart.core.storage.Disk;
 import io.cusinart.core.storage.datadir.DiskFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,11 +36,6 @@ import org.slf4j.LoggerFactory;
 public final class JournalStore extends AbstractActor {
 
   private static final Logger LOG = LoggerFactory.getLogger(JournalStore.class);
-
-  private static final int SEGMENT_BYTES = 4 * 1_024 * 1_024;
-
-  /** Time for the previous incarnation to release the journal. */
-  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
 
@@ -84,14 +77,8 @@ public final class JournalStore extends AbstractActor {
     String owner =
         "node %s of cluster %s"
             .formatted(MemberObserver.describe(cluster.selfMember()).id(), system.name());
-    var settings = new Journal.Settings(owner, SEGMENT_BYTES, InstantSource.system());
-    Disk disk = JournalDirectory.open(folder, LOCK_TIMEOUT);
-    try {
-      return Journal.open(disk, new EnvelopeCodec(SerializationExtension.get(system)), settings);
-    } catch (IOException | RuntimeException unusable) {
-      disk.close();
-      throw unusable;
-    }
+    return JournalDirectory.openJournal(
+        folder, owner, new EnvelopeCodec(SerializationExtension.get(system)));
   }
 
   private void onWriteFailed(IOException failed) {

@@ -105,16 +105,21 @@ final class JournalWriter<T> implements GroupCommitLoop.Writer, AutoCloseable {
    *     called on any thread
    */
   void store(String name, T value, Consumer<Optional<String>> callback) {
+    storeAll(Map.of(name, value), callback);
+  }
+
+  /** Stores several values in one batch, and calls back for each. */
+  void storeAll(Map<String, T> values, Consumer<Optional<String>> callback) {
     boolean open = loop.lock();
     try {
       if (open) {
-        pendingValue(name, value).callbacks.add(callback);
+        values.forEach((name, value) -> pendingValue(name, value).callbacks.add(callback));
         return;
       }
     } finally {
       loop.unlock();
     }
-    callback.accept(Optional.of(refusal));
+    values.forEach((_, _) -> callback.accept(Optional.of(refusal)));
   }
 
   private PendingValue<T> pendingValue(String name, T value) {

@@ -55,6 +55,7 @@ final class JournalWriterTest {
   /** Turns red when a value is confirmed before it is on the disk. */
   @Test
   void valuesThatArriveDuringAnFsyncShareTheNextOne() throws Exception {
+    assertThat(resultOf(store("first", 0))).as("creates the file").isEmpty();
     disk.hold();
     var first = store("first", 1);
     disk.awaitForce();
