@@ -59,11 +59,11 @@ final class StateIT extends CommandFixture {
       assertThat(out)
           .isEqualTo(
               """
-              versioned     memory   address
-              lww-register  memory   motto
+              versioned     default  address
+              lww-register  default  motto
               pn-counter    durable  visits
               """);
-      expectOutput("deleted: versioned     memory   address", "delete", "address");
+      expectOutput("deleted: versioned     default  address", "delete", "address");
       expectError("nothing is called [address]", "delete", "address");
 
       expectError("is not a whole number", "incr", "visits", "many");

@@ -164,7 +164,7 @@ public final class StateCommand implements Callable<Integer> {
     return "%-13s %-8s %s%s"
         .formatted(
             each.get("kind").asText(),
-            each.get("durable").asBoolean() ? "durable" : "memory",
+            each.get("durable").asBoolean() ? "durable" : "default",
             ControlCharacters.mask(each.get("name").asText()),
             each.get("conflicting").asBoolean() ? " (conflicting versions)" : "");
   }

@@ -250,6 +250,7 @@ final class HandoverRulesTest extends LargeStateFixture {
   @Test
   void workerWithoutStateLeavesAtOnce() {
     ignore(_ -> true);
+    replicas.eraseSaved(1);
     restartWorker1();
 
     assertLeavesWithin(1, 100);

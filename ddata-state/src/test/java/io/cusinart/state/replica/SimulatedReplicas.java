@@ -59,6 +59,7 @@ public final class SimulatedReplicas {
   private final Optional<Path> folder;
   private final Map<Integer, Run> runs = new TreeMap<>();
   private final Map<Integer, Map<BucketId, Bucket>> disks = new HashMap<>();
+  private final Map<Integer, SimulatedSavedBuckets> saved = new HashMap<>();
   private Function<Arrival, CompletionStage<ReplicaReply>> interceptor = Arrival::serve;
   private Duration maxThreadDelay = Duration.ZERO;
   private Duration maxDiskDelay = Duration.ZERO;
@@ -111,6 +112,15 @@ public final class SimulatedReplicas {
     return disks.computeIfAbsent(worker, _ -> new LinkedHashMap<>());
   }
 
+  /** Makes the next run of a worker start without the buckets that it has saved. */
+  void eraseSaved(int worker) {
+    saved.remove(worker);
+  }
+
+  private SimulatedSavedBuckets saved(int worker) {
+    return saved.computeIfAbsent(worker, _ -> new SimulatedSavedBuckets());
+  }
+
   public List<Integer> running() {
     return List.copyOf(runs.keySet());
   }
@@ -153,6 +163,10 @@ public final class SimulatedReplicas {
         new ReplicationLifecycle(
             replica, services, new InterceptedPeers(worker), () -> false, settings, own);
     runs.put(worker, new Run(services, replica, lifecycle));
+    if (own.isPresent()) {
+      lifecycle.startSaving(
+          found -> saved(worker).open(services.scheduler(), () -> upTo(maxDiskDelay), found));
+    }
     var _ = lifecycle.addHealthCheck(true);
     var _ =
         services

@@ -69,6 +69,7 @@ final class StartRulesTest extends LargeStateFixture {
     increment(0, IN_MEMORY);
     pass(1_000);
     replicas.kill(2);
+    replicas.eraseSaved(2);
     replicas.node(1).suspect();
     ignore(each -> each.to() == 0 && isRead(each));
     replicas.start(2);

@@ -13,11 +13,12 @@ import java.util.stream.Stream;
 /** Follows which writes each worker must have, by the promises of the guide. Not thread-safe. */
 final class Guarantees {
   private final boolean durable;
+  private final boolean hasDisks;
   private final Map<Integer, WorkerRun> runs = new TreeMap<>();
   private final Map<Integer, Knowledge> disks = new HashMap<>();
 
   /** The writes that a majority has. */
-  private final Knowledge confirmed = new Knowledge();
+  private Knowledge confirmed = new Knowledge();
 
   /** The writes that all workers will have when the faults have ended. */
   private final Knowledge lasting = new Knowledge();
@@ -25,7 +26,8 @@ final class Guarantees {
   private boolean singleFault = true;
   private boolean majoritiesOverlap = true;
 
-  Guarantees(boolean durable) {
+  Guarantees(boolean hasDisks, boolean durable) {
+    this.hasDisks = hasDisks;
     this.durable = durable;
   }
 
@@ -40,7 +42,7 @@ final class Guarantees {
   }
 
   private Knowledge diskOf(WorkerRun run) {
-    return durable ? disks.computeIfAbsent(run.worker, _ -> new Knowledge()) : new Knowledge();
+    return hasDisks ? disks.computeIfAbsent(run.worker, _ -> new Knowledge()) : new Knowledge();
   }
 
   void onStarted(WorkerRun run) {
@@ -58,6 +60,32 @@ final class Guarantees {
     if (gracefully && singleFault) {
       lasting.add(run.known);
     }
+  }
+
+  /** Records that a worker has stopped in the planned way, and will return with its disk. */
+  void onSaved(WorkerRun run) {
+    if (hasDisks && !durable) {
+      diskOf(run).add(run.known);
+      lasting.add(run.known);
+    }
+  }
+
+  /**
+   * Notes what the workers have now. The result records a crash of all workers, after their disks
+   * have had the time to catch up with it: every later write may be lost.
+   */
+  Runnable prepareCrash() {
+    Knowledge majority = confirmed.copy();
+    var saved = new LinkedHashMap<WorkerRun, Knowledge>();
+    runs().forEach(each -> saved.put(each, each.known.copy()));
+    return () -> {
+      confirmed = majority;
+      saved.forEach((run, known) -> {
+        onEnded(run, false);
+        diskOf(run).add(known);
+        lasting.add(known);
+      });
+    };
   }
 
   /** Records that all replicas and their disks are equal. */
@@ -102,7 +130,9 @@ final class Guarantees {
     effect.seen().set(write.number);
     (write.removal ? effect.removed() : write.run.known.overwritten()).or(replaced);
     write.run.known.add(effect);
-    diskOf(write.run).add(effect);
+    if (durable) {
+      diskOf(write.run).add(effect);
+    }
     if (!(write.level instanceof Consistency.Local)) {
       confirmed.add(effect);
     }

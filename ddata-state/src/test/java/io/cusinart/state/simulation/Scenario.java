@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 final class Scenario {
   private static final int ROUNDS = 5;
 
+  /** The time after which a change is saved, with the delays of the disk. */
+  private static final Duration SAVING_TIME = Duration.ofMillis(1_200);
+
   private enum Fault {
     LOST_CONNECTION,
     SLOW_LINK,
@@ -39,6 +42,7 @@ final class Scenario {
 
   private final Random random;
   private final int size;
+  private final boolean disks;
   private final boolean durable;
   private final Duration latency;
 
@@ -56,8 +60,8 @@ final class Scenario {
     random = TestSeed.random(seed);
     // More than nine workers take turns to send their changes.
     size = random.nextInt(8) == 0 ? any(List.of(10, 12)) : any(List.of(3, 3, 3, 4, 5));
-    boolean disks = random.nextInt(4) > 0;
-    durable = disks && random.nextInt(3) > 0;
+    disks = random.nextInt(4) > 0;
+    durable = disks && random.nextBoolean();
     boolean large = random.nextBoolean();
     latency = Duration.ofMillis(any(List.of(1, 5, 30)));
     cluster = new SimulatedCluster(size, random.nextLong());
@@ -75,7 +79,7 @@ final class Scenario {
         any(
             List.of(
                 all, List.of(any(all), any(all), any(all)), List.of(Fault.KILL, Fault.RESTART)));
-    guarantees = new Guarantees(durable);
+    guarantees = new Guarantees(disks, durable);
     history = new CallHistory(cluster, guarantees);
     workload = new Workload(random, guarantees, history, durable, large);
     note(
@@ -102,7 +106,11 @@ final class Scenario {
     workload.fill();
     recover(false);
     for (int round = 0; round < ROUNDS; round++) {
-      runRound();
+      if (disks && !durable && random.nextInt(5) == 0) {
+        crashAll();
+      } else {
+        runRound();
+      }
     }
     int failures = history.failures();
     makeCalls();
@@ -142,8 +150,32 @@ final class Scenario {
     recover(faults.stream().anyMatch(each -> each.compareTo(Fault.KILL) >= 0));
   }
 
-  /** Only a minority may lose its copies. With durable state, all workers may be down at once. */
+  /** Kills all workers in one instant, while they are saving. */
+  private void crashAll() {
+    makeCalls();
+    Runnable crash = guarantees.prepareCrash();
+    Duration saved = cluster.now().plus(SAVING_TIME).plusMillis(random.nextInt(1_000));
+    while (cluster.now().compareTo(saved) < 0) {
+      makeCalls(1, Duration.ofMillis(100));
+    }
+    var victims = new ArrayList<>(guarantees.runs());
+    note("KILL of all workers");
+    guarantees.onFaultsPlanned(size, false);
+    victims.forEach(each -> replicas.kill(each.worker));
+    crash.run();
+    Collections.shuffle(victims, random);
+    for (WorkerRun victim : victims) {
+      makeCalls();
+      restart(victim);
+    }
+    recover(true);
+  }
+
+  /** Only a minority may lose its copies. With disks, all workers may be down at once. */
   private List<Fault> drawFaults() {
+    if (disks && random.nextInt(8) == 0) {
+      return Collections.nCopies(size, Fault.RESTART);
+    }
     if (durable && random.nextInt(12) == 0) {
       return Collections.nCopies(size, Fault.KILL);
     }
@@ -152,7 +184,11 @@ final class Scenario {
   }
 
   private boolean losesCopy(Fault fault) {
-    return fault.compareTo(durable ? Fault.KILL_AND_REPLACE : Fault.KILL) >= 0;
+    return switch (fault) {
+      case KILL -> !durable;
+      case RESTART -> !disks;
+      default -> fault.compareTo(Fault.KILL) > 0;
+    };
   }
 
   /** Makes calls in a burst of milliseconds, or over many seconds. */
@@ -200,7 +236,13 @@ final class Scenario {
         replicas.kill(victim.worker);
         yield fault == Fault.KILL ? () -> restart(victim) : () -> onStarted(replicas.add());
       }
-      case RESTART -> stop(victim, () -> restart(victim));
+      case RESTART ->
+          stop(
+              victim,
+              () -> {
+                guarantees.onSaved(victim);
+                restart(victim);
+              });
       case DRAIN_AND_REPLACE -> drain(victim);
     };
   }
@@ -277,7 +319,7 @@ final class Scenario {
           return replicas.haveConverged();
         });
     // The disks catch up.
-    cluster.advance(Duration.ofMillis(100));
+    cluster.advance(SAVING_TIME);
     note("the replicas are equal");
     guarantees.onConverged();
     history.onConverged();

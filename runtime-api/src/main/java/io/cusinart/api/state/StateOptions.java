@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record StateOptions(boolean durable, Optional<Duration> timeToLive) {
 
-  /** The default options: values are kept in memory and do not expire. */
+  /** The default options: changes do not wait for the disk, and values do not expire. */
   public static final StateOptions DEFAULT = new StateOptions(false, Optional.empty());
 
   private static final Duration SHORTEST = Duration.ofSeconds(1);
