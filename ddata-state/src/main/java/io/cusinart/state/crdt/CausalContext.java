@@ -93,7 +93,7 @@ public final class CausalContext {
   }
 
   /** Counts the dots that are in both sets, up to 2³¹ − 1 for each replica. */
-  long countCommon(CausalContext other) {
+  public long countCommon(CausalContext other) {
     long count = 0;
     for (int i = 0; i < replicas.length; i++) {
       int there = Arrays.binarySearch(other.replicas, replicas[i]);

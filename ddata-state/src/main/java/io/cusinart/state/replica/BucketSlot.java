@@ -51,11 +51,14 @@ final class BucketSlot {
    */
   private volatile long floor;
 
-  /** Guards the next two fields. Unlike the lock, it is never held during a user's update. */
+  /**
+   * Guards changes of the next two fields. An event loop may wait for it, so it is never held
+   * during a user's update or a join.
+   */
   private final Object commits = new Object();
 
   /** The changes of this node that are not in the log yet. */
-  private @Nullable Bucket unsent;
+  private volatile @Nullable Bucket unsent;
 
   /** The failure of all updates, once the replica is closed. */
   private @Nullable RuntimeFailure closed;
@@ -181,12 +184,31 @@ final class BucketSlot {
 
   /** Adds a change that is already merged to those that are sent to other workers. */
   void addUnsent(Bucket delta) {
+    lock.lock();
+    try {
+      setUnsent(delta, joinUnsent(delta));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Also has both buckets remember their sizes, which the log reads. Requires the lock. */
+  private Bucket joinUnsent(Bucket delta) {
+    Bucket earlier = unsent;
+    Bucket all = earlier == null ? delta : earlier.join(delta);
+    var _ = delta.bytes();
+    var _ = all.bytes();
+    return all;
+  }
+
+  /** The log may have taken the earlier changes since {@link #joinUnsent}. */
+  private void setUnsent(Bucket delta, Bucket all) {
     synchronized (commits) {
       if (unsent == null) {
         unsent = delta;
         replica.log().add(this);
       } else {
-        unsent = unsent.join(delta);
+        unsent = all;
       }
     }
   }
@@ -302,12 +324,13 @@ final class BucketSlot {
       check.accept(next);
     }
     Bucket toConfirm = level instanceof Consistency.Local ? Bucket.EMPTY : toConfirm(delta, next);
+    Bucket allUnsent = joinUnsent(delta);
     synchronized (commits) {
       if (closed != null) {
         throw closed;
       }
       // A thread that sees the new version must also see its number.
-      addUnsent(delta);
+      setUnsent(delta, allUnsent);
       bucket = next;
     }
     delta.forEach(planSweep);

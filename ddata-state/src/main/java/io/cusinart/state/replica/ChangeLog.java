@@ -1,7 +1,5 @@
 package io.cusinart.state.replica;
 
-import io.cusinart.state.crdt.Bucket;
-import io.cusinart.state.crdt.EncodedValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,6 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Changes collect in their slots until they are sealed, and then share the next number. A number
  * whose deltas are not in the log is a gap, which a receiver closes by comparing all buckets.
+ *
+ * <p>Nothing is encoded or joined under a lock of the log, so an event loop may seal and read it.
  */
 final class ChangeLog {
 
@@ -26,17 +26,17 @@ final class ChangeLog {
    * Has all deltas with a number above {@code after} and at most {@code upTo}, and maybe earlier
    * ones.
    */
-  record Span(long after, long upTo, List<ReplicaRequest> deltas) {
+  record Span(long after, long upTo, List<LoggedDelta> deltas) {
     long bytes() {
       long sum = 0;
-      for (ReplicaRequest delta : deltas) {
-        sum += delta.news().size() + DELTA_BYTES;
+      for (LoggedDelta delta : deltas) {
+        sum += delta.bytes() + DELTA_BYTES;
       }
       return sum;
     }
   }
 
-  /** Guards the next three fields, so that an update never waits while deltas are encoded. */
+  /** Guards the next three fields, and may be taken while a slot commits a change. */
   private final Object updates = new Object();
 
   private List<BucketSlot> changed = new ArrayList<>();
@@ -48,6 +48,7 @@ final class ChangeLog {
   private long bytes;
   private long lastGap;
   private volatile long dropped;
+  private volatile long encoded;
   private volatile Runnable listener = () -> {};
 
   /**
@@ -109,15 +110,12 @@ final class ChangeLog {
 
   private long seal(boolean always) {
     List<BucketSlot> slots = takeChanged(always);
-    var deltas = new ArrayList<ReplicaRequest>();
+    var deltas = new ArrayList<LoggedDelta>();
     long size = 0;
     for (BucketSlot slot : slots) {
-      Bucket delta = slot.takeUnsent();
-      if (size <= MAX_BYTES) {
-        EncodedValue encoded = BucketWire.bytes(delta);
-        deltas.add(new ReplicaRequest(slot.id().ordinal(), encoded));
-        size += encoded.size() > PeerWire.PART_BYTES ? MAX_BYTES + 1 : encoded.size();
-      }
+      var delta = new LoggedDelta(slot.id().ordinal(), slot.takeUnsent());
+      deltas.add(delta);
+      size += delta.bytes() > PeerWire.PART_BYTES ? MAX_BYTES + 1 : delta.bytes();
     }
     if (size > MAX_BYTES) {
       dropAll();
@@ -127,6 +125,13 @@ final class ChangeLog {
       trim(0);
     }
     return sealed;
+  }
+
+  /** Encodes the sealed deltas, so that those for a silent worker take little memory. */
+  void encode() {
+    Span span = since(encoded);
+    span.deltas().forEach(LoggedDelta::encode);
+    encoded = span.upTo();
   }
 
   /**
@@ -166,7 +171,7 @@ final class ChangeLog {
   /** Returns the logged deltas after a number, in a span that begins after the last gap. */
   synchronized Span since(long number) {
     long after = sealed;
-    var deltas = new ArrayList<ReplicaRequest>();
+    var deltas = new ArrayList<LoggedDelta>();
     for (Span entry : entries.reversed()) {
       if (entry.upTo() <= number) {
         break;

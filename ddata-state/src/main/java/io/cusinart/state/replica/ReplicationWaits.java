@@ -84,11 +84,18 @@ final class ReplicationWaits {
   }
 
   /** Like {@link #whenConfirmed}, but sends the changes now. */
-  synchronized CompletableFuture<Void> request(long number) {
-    CompletableFuture<Void> result = whenConfirmed(number);
-    if (!result.isDone() && number > requested && preferred != null) {
-      requested = number;
-      preferred.flush();
+  CompletableFuture<Void> request(long number) {
+    CompletableFuture<Void> result;
+    ChangeSender asked = null;
+    synchronized (this) {
+      result = whenConfirmed(number);
+      if (!result.isDone() && number > requested) {
+        requested = number;
+        asked = preferred;
+      }
+    }
+    if (asked != null) {
+      asked.flush();
     }
     return result;
   }
@@ -96,6 +103,7 @@ final class ReplicationWaits {
   /** Ends the waits up to the number that a worker has confirmed, on the calling thread. */
   void onConfirmed(ChangeSender sender) {
     List<CompletableFuture<Void>> ended;
+    boolean behind = false;
     synchronized (this) {
       if (sender.merged() <= confirmed) {
         return;
@@ -104,11 +112,12 @@ final class ReplicationWaits {
       silentSeconds = 0;
       if (!sender.equals(preferred) && trusted.contains(sender)) {
         preferred = sender;
-        if (requested > confirmed) {
-          sender.flush();
-        }
+        behind = requested > confirmed;
       }
       ended = take(waiting.headMap(confirmed, true));
+    }
+    if (behind) {
+      sender.flush();
     }
     ended.forEach(each -> each.complete(null));
   }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts an asynchronous step on a virtual thread when it is requested, one run at a time, and
@@ -20,7 +21,11 @@ final class RetryLoop {
 
   private final Scheduler scheduler;
   private final Supplier<CompletionStage<Boolean>> step;
-  private CompletableFuture<Boolean> next = new CompletableFuture<>();
+  private final Runnable afterStep;
+
+  /** The result of the next run, if somebody has asked for it. */
+  private @Nullable CompletableFuture<Boolean> next;
+
   private boolean requested;
   private boolean running;
   private boolean retrying;
@@ -34,25 +39,61 @@ final class RetryLoop {
    * @param step completes with false or fails if it must be repeated
    */
   RetryLoop(Scheduler scheduler, Supplier<CompletionStage<Boolean>> step) {
-    this.scheduler = scheduler;
-    this.step = step;
+    this(scheduler, step, () -> {});
   }
 
-  /** Requests a run that begins after this call. Completes with false if that run fails. */
+  /**
+   * Creates an idle loop with an action that follows each run.
+   *
+   * @param afterStep runs when the loop can take the next step; must not block
+   */
+  RetryLoop(Scheduler scheduler, Supplier<CompletionStage<Boolean>> step, Runnable afterStep) {
+    this.scheduler = scheduler;
+    this.step = step;
+    this.afterStep = afterStep;
+  }
+
+  /**
+   * Requests a run that begins after this call. Completes on a virtual thread, with false if that
+   * run fails.
+   */
   synchronized CompletableFuture<Boolean> request() {
-    requested = true;
-    if (!running && !closed) {
-      running = true;
-      scheduler.execute(this::run);
+    CompletableFuture<Boolean> result = next == null ? new CompletableFuture<>() : next;
+    if (closed) {
+      result.complete(false);
+    } else {
+      next = result;
+      start();
     }
-    return next;
+    return result;
   }
 
   /** Requests a run, unless the last one has failed and will be repeated anyway. */
   void wake() {
     if (failure.isEmpty()) {
-      var _ = request();
+      start();
     }
+  }
+
+  /** Like {@link #wake}, but an idle loop starts its step on the calling thread. */
+  void wakeHere() {
+    if (failure.isEmpty() && claim()) {
+      run();
+    }
+  }
+
+  private void start() {
+    if (claim()) {
+      scheduler.execute(this::run);
+    }
+  }
+
+  /** Requests a run, and returns true if the caller must start it. */
+  private synchronized boolean claim() {
+    requested = true;
+    boolean idle = !running && !closed;
+    running |= idle;
+    return idle;
   }
 
   /** Returns the exception of the last run. */
@@ -64,12 +105,10 @@ final class RetryLoop {
     return !running && !retrying;
   }
 
-  private synchronized CompletableFuture<Boolean> begin() {
+  private synchronized @Nullable CompletableFuture<Boolean> begin() {
     CompletableFuture<Boolean> current = next;
     requested = false;
-    if (!closed) {
-      next = new CompletableFuture<>();
-    }
+    next = null;
     return current;
   }
 
@@ -77,10 +116,19 @@ final class RetryLoop {
     CompletableFuture<Boolean> current = begin();
     CompletableFuture<Boolean> outcome =
         CompletableFuture.completedFuture(step).thenCompose(Supplier::get);
-    var _ = outcome.whenComplete((_, _) -> scheduler.execute(() -> onStepEnded(outcome, current)));
+    var _ =
+        outcome.whenComplete((_, failed) -> {
+          if (failed == null) {
+            onStepEnded(outcome, current);
+          } else {
+            // The scheduler logs an unexpected exception, which this stage would hide.
+            scheduler.execute(() -> onStepEnded(outcome, current));
+          }
+        });
   }
 
-  private void onStepEnded(CompletableFuture<Boolean> outcome, CompletableFuture<Boolean> current) {
+  private void onStepEnded(
+      CompletableFuture<Boolean> outcome, @Nullable CompletableFuture<Boolean> current) {
     boolean finished = false;
     boolean returned = false;
     try {
@@ -91,7 +139,14 @@ final class RetryLoop {
       failure = Optional.of(failed);
     } finally {
       end(finished);
-      current.complete(returned);
+      afterStep.run();
+      completeLater(current, returned);
+    }
+  }
+
+  private void completeLater(@Nullable CompletableFuture<Boolean> result, boolean value) {
+    if (result != null) {
+      scheduler.execute(() -> result.complete(value));
     }
   }
 
@@ -109,7 +164,7 @@ final class RetryLoop {
       delay = BACKOFF.first();
     }
     if (requested) {
-      var _ = request();
+      start();
     } else if (!finished && !retrying) {
       retrying = true;
       var _ = scheduler.after(delay, this::retry);
@@ -119,12 +174,12 @@ final class RetryLoop {
 
   private synchronized void retry() {
     retrying = false;
-    var _ = request();
+    start();
   }
 
   /** Starts no further run. */
   synchronized void close() {
     closed = true;
-    var _ = next.completeAsync(() -> false, scheduler::execute);
+    completeLater(begin(), false);
   }
 }

@@ -2,6 +2,7 @@ package io.cusinart.state.internal.client;
 
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.internal.ReplyFuture;
 import io.cusinart.state.internal.protocol.StateClientProtocol;
 import io.cusinart.state.internal.protocol.StateClientProtocol.Descriptor;
 import io.cusinart.state.internal.protocol.StateOperations;
@@ -161,7 +162,7 @@ final class ClientCalls {
   }
 
   private void complete(String name, List<ClientOperation> batch) {
-    var futures = new ArrayList<ClientFuture<?>>();
+    var futures = new ArrayList<ReplyFuture<?>>();
     int failed = 0;
     for (ClientOperation each : batch) {
       futures.addAll(each.futures());

@@ -1,5 +1,6 @@
 package io.cusinart.state.internal.client;
 
+import io.cusinart.state.internal.ReplyFuture;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -21,11 +22,11 @@ final class ClientCompletions {
    */
   private static final int MAX_CHECKS = 100;
 
-  private final List<? extends ClientFuture<?>> futures;
+  private final List<? extends ReplyFuture<?>> futures;
   private final Runnable beforeLast;
   private final AtomicInteger next = new AtomicInteger();
 
-  private ClientCompletions(List<? extends ClientFuture<?>> futures, Runnable beforeLast) {
+  private ClientCompletions(List<? extends ReplyFuture<?>> futures, Runnable beforeLast) {
     this.futures = futures;
     this.beforeLast = beforeLast;
   }
@@ -36,7 +37,7 @@ final class ClientCompletions {
    * @param futures not empty
    * @param beforeLast runs once, before the last future is completed
    */
-  static void complete(List<? extends ClientFuture<?>> futures, Runnable beforeLast) {
+  static void complete(List<? extends ReplyFuture<?>> futures, Runnable beforeLast) {
     int last = futures.size() - 1;
     int handed = 0;
     while (handed < last && futures.get(handed).handToWaiter()) {
@@ -58,7 +59,7 @@ final class ClientCompletions {
       if (i == futures.size() - 1) {
         beforeLast.run();
       }
-      ClientFuture<?> future = futures.get(i);
+      ReplyFuture<?> future = futures.get(i);
       if (future.getNumberOfDependents() == 0) {
         future.finish();
       } else if (!future.handToWaiter()) {

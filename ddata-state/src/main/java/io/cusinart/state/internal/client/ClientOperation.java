@@ -4,6 +4,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.state.StateKind;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.internal.ElementTag;
+import io.cusinart.state.internal.ReplyFuture;
 import io.cusinart.state.internal.handles.AliasIndex;
 import io.cusinart.state.internal.handles.ElementKey;
 import io.cusinart.state.internal.protocol.StateClientProtocol.Descriptor;
@@ -34,7 +35,7 @@ final class ClientOperation implements ClientCalls.Pending {
   private final int type;
   private final ElementKey element;
   private final EncodedValue value;
-  private final List<ClientFuture<?>> futures = new ArrayList<>(1);
+  private final List<ReplyFuture<?>> futures = new ArrayList<>(1);
   private final List<byte[]> equal = new ArrayList<>(0);
   private String unreadable = "";
   private long sum;
@@ -56,7 +57,7 @@ final class ClientOperation implements ClientCalls.Pending {
     return element;
   }
 
-  List<ClientFuture<?>> futures() {
+  List<ReplyFuture<?>> futures() {
     return futures;
   }
 
@@ -66,10 +67,10 @@ final class ClientOperation implements ClientCalls.Pending {
 
   /** Adds a call whose result is a function of the outcome. */
   <R extends @Nullable Object> CompletionStage<R> addCall(Function<Outcome, R> result) {
-    ClientFuture<R> future =
-        new ClientFuture<R>() {
+    ReplyFuture<R> future =
+        new ReplyFuture<R>() {
           @Override
-          R outcome() {
+          protected R outcome() {
             return result.apply(success());
           }
         };
@@ -81,10 +82,10 @@ final class ClientOperation implements ClientCalls.Pending {
   CompletionStage<Long> addIncrement(long by) {
     sum += by;
     long sumSoFar = sum;
-    ClientFuture<Long> future =
-        new ClientFuture<Long>() {
+    ReplyFuture<Long> future =
+        new ReplyFuture<Long>() {
           @Override
-          Long outcome() {
+          protected Long outcome() {
             return success().number() - (sum - sumSoFar);
           }
         };

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -71,11 +70,6 @@ public interface HandleContext {
     return write(update);
   }
 
-  /** Like {@link #write}, without a result. */
-  default CompletionStage<Void> change(Consumer<DeltaBuilder> change) {
-    return write(Handle.withoutResult(change)).thenAccept(_ -> {});
-  }
-
   /** Adds to a counter, and returns its new value. */
   default CompletionStage<Long> increment(long by) {
     return write(builder -> {
@@ -86,9 +80,7 @@ public interface HandleContext {
   }
 
   /** Writes the value of a register or flag. */
-  default CompletionStage<Void> set(EncodedValue value) {
-    return change(builder -> builder.put(key(), value));
-  }
+  CompletionStage<Void> set(EncodedValue value);
 
   /** Removes the value of a flag. */
   CompletionStage<Void> clear();

@@ -9,6 +9,7 @@ import io.cusinart.api.Stages;
 import io.cusinart.api.state.StateKind;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.internal.ReplyFuture;
 import io.cusinart.state.internal.protocol.StateClientProtocol.Descriptor;
 import io.cusinart.state.internal.protocol.StateClientProtocol.Level;
 import io.cusinart.state.internal.protocol.StateOperations;
@@ -129,7 +130,7 @@ final class ClientCallsTest {
 
   private static Thread startWaiter(CompletableFuture<?> future) {
     Thread waiter = Thread.startVirtualThread(new FutureTask<>(future::get));
-    await().until(() -> LockSupport.getBlocker(waiter) instanceof ClientFuture);
+    await().until(() -> LockSupport.getBlocker(waiter) instanceof ReplyFuture);
     return waiter;
   }
 

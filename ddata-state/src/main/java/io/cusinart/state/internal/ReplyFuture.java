@@ -1,4 +1,4 @@
-package io.cusinart.state.internal.client;
+package io.cusinart.state.internal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a client's call. Thread-safe.
+ * The result of a call that waits for the reply of another node. Thread-safe.
  *
  * <p>Replies arrive on an event loop, which must neither decode users' objects nor run their
  * callbacks. A thread that waits for this future therefore completes it itself, which saves waking
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the type of the result
  */
-abstract class ClientFuture<R extends @Nullable Object> extends CompletableFuture<R> {
+public abstract class ReplyFuture<R extends @Nullable Object> extends CompletableFuture<R> {
 
   /** The thread that waits for the reply. Guarded by this future, like {@link #handedOver}. */
   private @Nullable Thread waiter;
@@ -23,10 +23,10 @@ abstract class ClientFuture<R extends @Nullable Object> extends CompletableFutur
   private boolean handedOver;
 
   /** Returns the result or throws the failure. Called after the reply has arrived. */
-  abstract R outcome();
+  protected abstract R outcome();
 
   /** Completes this future, and runs its callbacks on the calling thread. */
-  final void finish() {
+  public final void finish() {
     try {
       complete(outcome());
     } catch (RuntimeException | Error failure) { // also from the constructors of users' classes
@@ -35,7 +35,7 @@ abstract class ClientFuture<R extends @Nullable Object> extends CompletableFutur
   }
 
   /** Has the waiting thread {@linkplain #finish finish} this future; false if none waits. */
-  final boolean handToWaiter() {
+  public final boolean handToWaiter() {
     Thread thread;
     synchronized (this) {
       thread = waiter;
