@@ -23,7 +23,7 @@ final class StateBenchCommand implements Callable<Integer> {
   @Option(
       names = "--part",
       description =
-          "What is measured: members (increments on a member), clients (a thin client, beside Hazelcast's) or growth (costs by size and age). Default: ${DEFAULT-VALUE}.")
+          "What is measured: members (increments and puts on a member), clients (a thin client, beside Hazelcast's) or growth (costs by size and age). Default: ${DEFAULT-VALUE}.")
   private String part = "members";
 
   @Spec private CommandSpec spec;

@@ -2,6 +2,7 @@ package io.cusinart.benchmarks.peers;
 
 import io.cusinart.api.NodeState;
 import io.cusinart.api.state.Consistency;
+import io.cusinart.api.state.ORMap;
 import io.cusinart.api.state.PNCounter;
 import io.cusinart.benchmarks.harness.AckLevel;
 import io.cusinart.benchmarks.harness.CounterMember;
@@ -12,7 +13,9 @@ import io.cusinart.state.ReplicatedState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 
 /** The replicated counters of this project. */
 public final class CusinartCounters implements CounterPeer {
@@ -30,6 +33,7 @@ public final class CusinartCounters implements CounterPeer {
         "StateManager.pnCounter(name).increment(), at Consistency.local() and"
             + " Consistency.majority(5 s)",
         "here: at Consistency.local(), a write outside a task is acknowledged when a second member has it",
+        "puts: StateManager.orMap(name).blocking().put(key, value), at Consistency.local()",
         "cusinart.cluster.size = 3; in memory, as all others are; other settings are defaults");
   }
 
@@ -42,7 +46,8 @@ public final class CusinartCounters implements CounterPeer {
         node,
         state.learned(),
         state.pnCounter("here"),
-        state.pnCounter("majority").at(Consistency.majority(TIMEOUT)));
+        state.pnCounter("majority").at(Consistency.majority(TIMEOUT)),
+        state.<String, String>orMap("map").blocking());
   }
 
   @Override
@@ -58,7 +63,11 @@ public final class CusinartCounters implements CounterPeer {
   }
 
   private record Member(
-      Cusinart node, CompletionStage<Void> learned, PNCounter here, PNCounter majority)
+      Cusinart node,
+      CompletionStage<Void> learned,
+      PNCounter here,
+      PNCounter majority,
+      ORMap.Blocking<String, String> map)
       implements CounterMember {
 
     @Override
@@ -79,6 +88,11 @@ public final class CusinartCounters implements CounterPeer {
     @Override
     public void increment(AckLevel level) throws Exception {
       var _ = counter(level).increment().toCompletableFuture().get();
+    }
+
+    @Override
+    public Optional<BiConsumer<String, String>> mapPut() {
+      return Optional.of(map::put);
     }
 
     @Override

@@ -10,8 +10,8 @@ public enum BenchmarkSuite {
   TASKS(Metric.FORMED, Metric.KILL_DUPLICATES),
   /** The cost of a no-op in new and in warm JVMs. */
   TASK_COST(Metric.COST_FIRST_CPU, Metric.COST_COMPILING),
-  /** Replicated counters. */
-  STATE(Metric.HERE_1, Metric.MAJORITY_64),
+  /** A member's writes to replicated counters and to a map. */
+  STATE(Metric.HERE_1, Metric.PUT_64),
   /** A thin client's calls to a counter and a map. */
   STATE_CLIENTS(Metric.COLD_INCREMENT_1, Metric.WARM_GET_64),
   /** The costs of replicated state as it grows and ages. */

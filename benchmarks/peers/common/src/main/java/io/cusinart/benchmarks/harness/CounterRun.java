@@ -1,10 +1,13 @@
 package io.cusinart.benchmarks.harness;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Measures the counters of one system in one round, on a member. Single use; not thread-safe. */
+/** Measures the writes of one system in one round, on a member. Single use; not thread-safe. */
 final class CounterRun {
 
   /**
@@ -43,6 +46,36 @@ final class CounterRun {
     results.runStep("seen", () -> results.put(Metric.HERE_SEEN, local.longestMillis()));
     new LevelMeasurement(member, AckLevel.MAJORITY, readings)
         .measure(Metric.MAJORITY_1, Metric.MAJORITY_16, Metric.MAJORITY_64);
+    member.mapPut().ifPresentOrElse(this::measurePuts, this::skipPuts);
+  }
+
+  private void skipPuts() {
+    List.of(Metric.PUT_1, Metric.PUT_16, Metric.PUT_64)
+        .forEach(each -> results.missing(each, DriverMessage.NONE, "only its counters are measured"));
+  }
+
+  private void measurePuts(BiConsumer<String, String> put) {
+    List<String> keys = StateClientRun.KEYS;
+    ResultLog.Measurement call =
+        () ->
+            put.accept(
+                keys.get(ThreadLocalRandom.current().nextInt(keys.size())),
+                "value-" + System.nanoTime());
+    results.runStep(
+        "puts, warm-up", () -> new CounterLoop(call, WARM_UP_THREADS).run(length.multipliedBy(2)));
+    measurePuts(Metric.PUT_1, new CounterLoop(call, 1));
+    measurePuts(Metric.PUT_16, new CounterLoop(call, 16));
+    measurePuts(Metric.PUT_64, new CounterLoop(call, 64));
+  }
+
+  private void measurePuts(Metric metric, CounterLoop loop) {
+    results.runStep(
+        String.format(Locale.ROOT, "puts, %d in flight", loop.threads()),
+        () -> {
+          loop.run(length.dividedBy(3));
+          results.put(metric, loop.run(length).perSecond());
+        },
+        metric);
   }
 
   /** The measurements at one level. */

@@ -92,7 +92,7 @@ public enum Metric {
       "1/s",
       "a thread on a member increments a counter, waits until this member has acknowledged it, and"
           + " continues; a figure counts only if both other members read the whole sum within 1 s after"
-          + " the last increment"),
+          + " the last increment. The systems do not promise the same here; see their settings"),
   HERE_16("acknowledged here, 16 in flight", "1/s", "the same by 16 threads, with one counter"),
   HERE_64("acknowledged here, 64 in flight", "1/s", "the same by 64 threads"),
   HERE_SEEN(
@@ -106,6 +106,12 @@ public enum Metric {
       "the same with another counter, acknowledged when two of three members have the increment"),
   MAJORITY_16("acknowledged by a majority, 16 in flight", "1/s", "the same by 16 threads"),
   MAJORITY_64("acknowledged by a majority, 64 in flight", "1/s", "the same by 64 threads"),
+  PUT_1(
+      "puts with a second copy, one at a time",
+      "1/s",
+      "a thread on a member puts a random key of a map of 1,000 strings, and waits until two members have the value"),
+  PUT_16("puts with a second copy, 16 in flight", "1/s", "the same by 16 threads"),
+  PUT_64("puts with a second copy, 64 in flight", "1/s", "the same by 64 threads"),
   COLD_INCREMENT_1(
       "cold: increments, one at a time",
       "1/s",

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 final class StateClientRun {
 
   private static final int WARM_UP_PASSES = 2;
-  private static final List<String> KEYS =
+  static final List<String> KEYS =
       IntStream.range(0, 1_000).mapToObj(i -> "key-" + i).toList();
 
   private final CounterPeer.Client client;

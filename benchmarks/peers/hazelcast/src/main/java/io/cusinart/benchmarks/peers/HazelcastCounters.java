@@ -13,6 +13,8 @@ import io.cusinart.benchmarks.harness.MemberAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** Counters of Hazelcast OSS: its CRDT counter, and a map entry with one backup. */
 public final class HazelcastCounters implements CounterPeer {
@@ -29,11 +31,13 @@ public final class HazelcastCounters implements CounterPeer {
                 Locale.ROOT,
                 "here: PNCounter.incrementAndGet(), replicated every %d ms to both others (it comes with",
                 HazelcastPeer.REPLICATION_MILLIS)
-            + " 1 s and one other)",
+            + " 1 s and one other); it promises less than Cusinart's default write, because an acknowledged"
+            + " increment is on one member only, and is lost if that member dies",
         "majority: its PNCounter has no such level, and IAtomicLong is no part of the community"
             + " edition any more; nearest is IMap.executeOnKey with an EntryProcessor that adds 1,"
             + " and one synchronous backup; the key is one whose partition the member owns that"
-            + " counts, which saves it a way");
+            + " counts, which saves it a way",
+        "puts: IMap.set with one synchronous backup, which promises the same as Cusinart's default write");
   }
 
   @Override
@@ -90,6 +94,11 @@ public final class HazelcastCounters implements CounterPeer {
         case HERE -> here.incrementAndGet();
         case MAJORITY -> majority.executeOnKey(key(), new HazelcastTasks.Increment());
       }
+    }
+
+    @Override
+    public Optional<BiConsumer<String, String>> mapPut() {
+      return Optional.of(instance.<String, String>getMap("map")::set);
     }
 
     @Override
