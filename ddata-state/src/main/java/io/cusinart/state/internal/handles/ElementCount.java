@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The size of a set or map, as far as a worker can tell without decoding its elements. Immutable.
@@ -26,47 +26,32 @@ import java.util.stream.IntStream;
  */
 public record ElementCount(int distinct, List<EncodedValue> undecided) {
 
-  /** Counts the live elements of a collection in its home bucket and in the others. */
-  public static ElementCount of(EntryRange home, List<EntryRange> others, long nowMillis) {
-    var atHome = new HashMap<EncodedValue, Long>();
-    home.forEachLive(nowMillis, atHome::put);
-    var filter = new ElementFilter(atHome.keySet());
-    int plain =
-        others.stream()
-            .filter(EntryRange::isPlain)
-            .mapToInt(range -> range.countOutside(filter))
-            .sum();
-    List<EntryRange> visited = others.stream().filter(range -> !range.isPlain()).toList();
-    Consumer<ObjLongConsumer<EncodedValue>> forEach =
-        each -> {
-          atHome.forEach(each::accept);
-          for (EntryRange range : visited) {
-            range.forEachLive(
-                nowMillis,
-                (element, tag) -> {
-                  if (atHome.isEmpty() || !atHome.containsKey(element)) {
-                    each.accept(element, tag);
-                  }
-                });
-          }
-        };
+  /** A live element with its {@link ElementTag}. */
+  public record Tagged(EncodedValue element, long tag) {}
+
+  /**
+   * Counts by the tags of elements, no two of which have the same bytes.
+   *
+   * @param distinct the number of further elements, which are known to equal no other
+   */
+  public static ElementCount of(int distinct, List<Tagged> atHome, List<Tagged> elsewhere) {
     var census = new Census();
-    forEach.accept(census::add);
+    atHome.forEach(census::add);
+    elsewhere.forEach(census::add);
     Set<Integer> shared = census.sharedHashes();
     // Without a tag, or with that of an edited class, equal elements may have different hashes.
     boolean mixed = census.hasMixedTags();
     var undecided = new ArrayList<>(census.samples.values());
     if (mixed || !shared.isEmpty()) {
-      forEach.accept((element, tag) -> {
-        if (!ElementTag.hasOneEncoding(tag)
-            && !Objects.equals(element, census.samples.get((int) tag))
-            && (shared.contains(ElementTag.hashOf(tag))
-                || (mixed && atHome.containsKey(element)))) {
-          undecided.add(element);
-        }
-      });
+      Predicate<Tagged> sharesHash = each -> shared.contains(ElementTag.hashOf(each.tag()));
+      Stream.concat(
+              atHome.stream().filter(sharesHash.or(_ -> mixed)),
+              elsewhere.stream().filter(sharesHash))
+          .filter(each -> !ElementTag.hasOneEncoding(each.tag()) && !census.isSample(each))
+          .forEach(each -> undecided.add(each.element()));
     }
-    return new ElementCount(plain + census.count - undecided.size(), undecided);
+    return new ElementCount(
+        distinct + atHome.size() + elsewhere.size() - undecided.size(), undecided);
   }
 
   /** Leaves all live elements of these buckets undecided. */
@@ -106,14 +91,16 @@ public record ElementCount(int distinct, List<EncodedValue> undecided) {
   private static final class Census {
     private final IntStream.Builder hashes = IntStream.builder();
     private final Map<Integer, EncodedValue> samples = new HashMap<>();
-    private int count;
 
-    void add(EncodedValue element, long tag) {
-      count++;
-      if (!ElementTag.hasOneEncoding(tag)) {
-        hashes.add(ElementTag.hashOf(tag));
-        samples.putIfAbsent((int) tag, element);
+    void add(Tagged each) {
+      if (!ElementTag.hasOneEncoding(each.tag())) {
+        hashes.add(ElementTag.hashOf(each.tag()));
+        samples.putIfAbsent((int) each.tag(), each.element());
       }
+    }
+
+    boolean isSample(Tagged each) {
+      return Objects.equals(each.element(), samples.get((int) each.tag()));
     }
 
     Set<Integer> sharedHashes() {

@@ -25,20 +25,22 @@ public record EntryRange(Bucket bucket, int from, int to) {
   }
 
   /** Tests if each entry is known to be live, and to equal only entries with the same bytes. */
-  boolean isPlain() {
+  public boolean isPlain() {
     return bucket.elementTraits().permanent() && bucket.elementTraits().oneEncoding();
   }
 
-  /** Counts the entries whose elements are not among these, including expired ones. */
-  int countOutside(ElementFilter elements) {
-    int count = size();
-    for (int i = from; i < to && !elements.isEmpty(); i++) {
-      if (elements.mayContain(bucket.fieldHashAt(i))
-          && elements.contains(bucket.keyAt(i).field())) {
-        count--;
+  /** Returns the first time after this one at which a write expires, or the greatest long. */
+  public long nextExpiry(long nowMillis) {
+    long next = Long.MAX_VALUE;
+    if (!bucket.elementTraits().permanent()) {
+      for (int i = from; i < to; i++) {
+        for (DotStore.Write write : bucket.storeAt(i).writes()) {
+          long expiry = write.content().expiresAtMillis();
+          next = expiry > nowMillis ? Math.min(next, expiry) : next;
+        }
       }
     }
-    return count;
+    return next;
   }
 
   /** Performs an action for the element and the {@link ElementTag} of each live entry. */
