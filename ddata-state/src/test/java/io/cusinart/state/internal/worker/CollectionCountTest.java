@@ -137,7 +137,7 @@ final class CollectionCountTest {
     Map<String, Long> branches = BranchCounts.measure(Counts.class, size);
 
     // Reading an entry takes more than ten branches.
-    assertThat(branches.values()).as("%s", branches).allMatch(each -> each > 0 && each < 2 * size);
+    assertThat(branches.values()).as("%s", branches).allMatch(each -> each > 0 && each < 2L * size);
   }
 
   static final class Counts implements IntFunction<Map<String, IntConsumer>> {
