@@ -82,6 +82,8 @@ record PartCount(
 
   /** Tests if this is still the count of a bucket. */
   boolean holdsFor(Bucket bucket, long nowMillis) {
-    return nowMillis < untilMillis && source.refersTo(bucket);
+    // Unlike get, refersTo is a native call until the optimizing compiler has reached it.
+    Bucket counted = source.get();
+    return nowMillis < untilMillis && counted != null && counted.isSameObject(bucket);
   }
 }
