@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NameHost {
   private final KernelServices kernel;
+  private final MissingWorkers missing;
   private final ActorHost actors;
   private final UserObjectCodec ownCodec;
   private final LongConsumer onReleased;
@@ -48,6 +49,7 @@ public final class NameHost {
   public NameHost(
       KernelServices kernel, ActorHost actors, UserObjectCodec ownCodec, LongConsumer onReleased) {
     this.kernel = kernel;
+    this.missing = MissingWorkers.of(kernel.membership());
     this.actors = actors;
     this.ownCodec = ownCodec;
     this.onReleased = onReleased;
@@ -92,7 +94,7 @@ public final class NameHost {
     var object =
         new NamedObject(
             request.name(),
-            new NameLease(names(), request.name(), owner),
+            new NameLease(names(), request.name(), owner, missing),
             build == null ? ownCodec : build.codecs().values(),
             entry);
     add(entry, userOf(program.incarnation(), task.id().submitter()).orElse(program.incarnation()));

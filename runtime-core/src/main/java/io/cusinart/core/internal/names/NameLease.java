@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * An object's claim to a name. Each read of the store that confirms the claim makes it valid for
  * two seconds, and an object that takes a name from another owner waits for longer than that. A
- * worker that was paused or cut off therefore starts no call after its successor exists.
+ * worker that was paused or cut off therefore starts no call after its successor exists. A worker
+ * that has left the cluster cannot read the store, so the wait for it counts from its removal.
  * Thread-safe.
  */
 public final class NameLease {
-  /** The wait after a name was taken from another owner. */
+  /** The longest wait after a name was taken from another owner. */
   public static final Duration TAKEOVER = Duration.ofMillis(2_500);
 
   private static final long VALID_NANOS = Duration.ofSeconds(2).toNanos();
@@ -25,13 +26,15 @@ public final class NameLease {
   private final NameStore store;
   private final String name;
   private final Owner owner;
+  private final MissingWorkers missing;
   private volatile long confirmedNanos = System.nanoTime();
   private volatile boolean acquired;
 
-  NameLease(NameStore store, String name, Owner owner) {
+  NameLease(NameStore store, String name, Owner owner, MissingWorkers missing) {
     this.store = store;
     this.name = name;
     this.owner = owner;
+    this.missing = missing;
   }
 
   /** Takes the name from this owner, or from none. Returns false if that fails. Blocks. */
@@ -40,15 +43,15 @@ public final class NameLease {
       return false;
     }
     if (earlier != null) {
-      awaitExpiry();
+      awaitExpiry(TAKEOVER.minus(missing.goneFor(earlier.worker())));
     }
     acquired = true;
     return true;
   }
 
   /** Waits until the leases of all owners that have been replaced have expired. */
-  private static void awaitExpiry() {
-    var _ = Polling.await(TAKEOVER, POLL_INTERVAL, () -> false);
+  private static void awaitExpiry(Duration rest) {
+    var _ = Polling.await(rest, POLL_INTERVAL, () -> false);
     if (Thread.currentThread().isInterrupted()) {
       throw new CancellationException("the waiting thread was interrupted");
     }
