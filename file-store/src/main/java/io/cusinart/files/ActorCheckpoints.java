@@ -21,7 +21,9 @@ import java.util.concurrent.ThreadLocalRandom;
 record ActorCheckpoints(ObjectStore store) implements CheckpointStore {
   static final String BUCKET = "actor-checkpoints";
 
-  /** "CKP1". A byte that marks the last state of an object follows, and then the lineage. */
+  /**
+   * "CKP1". A byte that is 1 while no call has followed the state comes next, and then the lineage.
+   */
   private static final int MAGIC = 0x434B5031;
 
   private static final int HEADER_BYTES = 13;
@@ -37,9 +39,9 @@ record ActorCheckpoints(ObjectStore store) implements CheckpointStore {
           throw new RuntimeFailure.Invalid(
               "%s/%s is not a checkpoint; delete it, or use another name".formatted(BUCKET, name));
         }
-        boolean last = in.readBoolean();
+        boolean complete = in.readBoolean();
         long earlier = in.readLong();
-        lineage = last ? earlier : lineage;
+        lineage = complete ? earlier : lineage;
         if (saved.get().size() > HEADER_BYTES) {
           requireType(name, in.readUTF(), object);
           object.load(in);
@@ -49,7 +51,7 @@ record ActorCheckpoints(ObjectStore store) implements CheckpointStore {
     ObjectInfo claimed =
         store
             .ifVersion(BUCKET, name, saved.map(ObjectInfo::version).orElse(0L))
-            .write(0, headerOf(false, lineage))
+            .write(0, headerOf(true, lineage))
             .orElseThrow(() ->
                 new RuntimeFailure.Unavailable(
                     "%s/%s has changed while it was loaded".formatted(BUCKET, name),
@@ -65,9 +67,9 @@ record ActorCheckpoints(ObjectStore store) implements CheckpointStore {
     }
   }
 
-  private static ByteBuffer headerOf(boolean last, long lineage) {
+  private static ByteBuffer headerOf(boolean complete, long lineage) {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putInt(MAGIC);
-    return header.put((byte) (last ? 1 : 0)).putLong(lineage).flip();
+    return header.put((byte) (complete ? 1 : 0)).putLong(lineage).flip();
   }
 
   private final class Opened implements Checkpoint {
@@ -76,6 +78,7 @@ record ActorCheckpoints(ObjectStore store) implements CheckpointStore {
     private final Checkpointed object;
     private final long lineage;
     private long version;
+    private boolean outdated;
 
     Opened(String name, String type, Checkpointed object, long lineage, long version) {
       this.name = name;
@@ -91,17 +94,31 @@ record ActorCheckpoints(ObjectStore store) implements CheckpointStore {
     }
 
     @Override
+    public boolean markOutdated() {
+      if (!outdated) {
+        outdated =
+            accept(store.ifVersion(BUCKET, name, version).write(0, headerOf(false, lineage)));
+      }
+      return outdated;
+    }
+
+    @Override
     @SuppressWarnings("ByteBufferBackingArray") // The header has an array of its own.
-    public boolean save(boolean last) throws IOException {
+    public boolean save() throws IOException {
+      // A write that throws may still have removed the mark.
+      outdated = false;
       ObjectContent content =
           stream -> {
             var out = new DataOutputStream(new BufferedOutputStream(stream));
-            out.write(headerOf(last, lineage).array());
+            out.write(headerOf(true, lineage).array());
             out.writeUTF(type);
             object.save(out);
             out.flush();
           };
-      Optional<ObjectInfo> written = store.ifVersion(BUCKET, name, version).write(content);
+      return accept(store.ifVersion(BUCKET, name, version).write(content));
+    }
+
+    private boolean accept(Optional<ObjectInfo> written) {
       version = written.map(ObjectInfo::version).orElse(version);
       return written.isPresent();
     }

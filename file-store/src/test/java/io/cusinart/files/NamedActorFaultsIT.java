@@ -3,16 +3,19 @@ package io.cusinart.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.actors.NamedActor;
+import io.cusinart.core.Cusinart;
 import io.cusinart.core.internal.names.NameStore;
+import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.testkit.junit.ClusterExtension;
 import io.cusinart.testkit.junit.ProcessClusterExtension;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class NamedActorFaultsIT {
   private static final int DOCUMENTS = 8_440;
   private static final int BATCH = 1_000;
+  private static final AtomicInteger PROGRAMS = new AtomicInteger();
 
   @RegisterExtension
   static final ProcessClusterExtension CLUSTER =
@@ -60,20 +64,21 @@ final class NamedActorFaultsIT {
 
   @Test
   void programThatRepeatsFailedBatchesHasEveryDocumentAfterAKill() {
-    NamedActor<Documents> index = named("indexed");
-    String worker = index.node().value();
-    tell(index, 0, BATCH);
-    index.checkpoint();
-    tell(index, BATCH, 2 * BATCH);
-    assertThat(numbersOf(index)).hasSize(2 * BATCH);
+    NamedActor<Documents> lost = named("indexed");
+    String worker = lost.node().value();
+    tell(lost, 0, BATCH);
+    lost.checkpoint();
+    tell(lost, BATCH, 2 * BATCH);
+    assertThat(numbersOf(lost)).hasSize(2 * BATCH);
 
     CLUSTER.crash(worker);
 
     // A program that repeats only its failed calls must still fail at the checkpoint.
-    CLUSTER.await("a successor answers", () -> succeeds(() -> numbersOf(index)));
-    assertThatThrownBy(index::checkpoint)
+    CLUSTER.await("a successor answers", () -> succeeds(() -> numbersOf(named("indexed"))));
+    assertThatThrownBy(lost::checkpoint)
         .isInstanceOf(RuntimeFailure.Indeterminate.class)
         .hasMessageContaining("has lost the calls since its last checkpoint");
+    NamedActor<Documents> index = named("indexed");
     assertThat(numbersOf(index)).hasSize(BATCH);
     for (int from = BATCH; from < DOCUMENTS; from += BATCH) {
       tell(index, from, Math.min(from + BATCH, DOCUMENTS));
@@ -87,20 +92,57 @@ final class NamedActorFaultsIT {
   }
 
   @Test
-  void eachThreadOfAHandleLearnsOfItsLostCalls() throws ExecutionException, InterruptedException {
-    NamedActor<Documents> index = named("threads");
+  void handleAndItsCopiesGoOnAfterAKillThatHasLostNothing() {
+    NamedActor<Documents> index = named("complete");
     String worker = index.node().value();
-    try (var other = Executors.newSingleThreadExecutor()) {
-      other.submit(() -> index.run(each -> each.numbers.add(1))).get();
+    index.run(each -> each.numbers.add(1));
+    index.checkpoint();
 
-      CLUSTER.crash(worker);
+    CLUSTER.crash(worker);
 
-      CLUSTER.await("this thread makes a checkpoint", () -> succeeds(index::checkpoint));
-      assertThat(other.submit(() -> succeeds(index::checkpoint)).get()).isFalse();
-      assertThat(other.submit(() -> succeeds(index::checkpoint)).get()).isTrue();
-    }
+    assertThat(
+            CLUSTER
+                .engine()
+                .mapAll(
+                    (n, _) -> index.read(each -> each.numbers.contains(n)).join(), List.of(1, 2)))
+        .containsExactly(true, false);
+    CLUSTER.await("the handle makes a checkpoint", () -> succeeds(index::checkpoint));
     CLUSTER.restart(worker);
     CLUSTER.awaitMembers(3);
+  }
+
+  @Test
+  void noConfirmedCallIsLostByKillsInterruptsOrProgramsThatEnd() {
+    Random random = CLUSTER.random();
+    try (Cusinart writers = startProgram();
+        var checker =
+            new CheckpointChecker(
+                writers.engine(), "checked", NamedActorFaultsIT::startProgram, random)) {
+      for (int step = 0; step < 8; step++) {
+        checker.awaitProgress();
+        String worker = checker.worker();
+        switch (step % 4) {
+          case 0 -> {
+            CLUSTER.crash(worker);
+            CLUSTER.restart(worker);
+            CLUSTER.awaitMembers(3);
+          }
+          case 1 -> checker.interruptCall();
+          case 2 -> checker.replaceByProgramThatEnds(random);
+          default -> CLUSTER.reset(worker);
+        }
+      }
+      checker.awaitProgress();
+
+      checker.verify();
+    }
+  }
+
+  private static Cusinart startProgram() {
+    List<String> seeds =
+        CLUSTER.engine().nodes().stream().filter(NodeInfo::worker).map(NodeInfo::address).toList();
+    return Cusinart.connect(
+        NodeSettings.defaults().withName("program-" + PROGRAMS.incrementAndGet()).withSeeds(seeds));
   }
 
   @Test
@@ -115,8 +157,8 @@ final class NamedActorFaultsIT {
         .containsExactly(true);
 
     CLUSTER.await("the old object gives way", () -> !succeeds(() -> numbersOf(index)));
-    CLUSTER.await("a successor answers", () -> succeeds(() -> numbersOf(index)));
-    assertThat(numbersOf(index)).containsExactly(1);
+    CLUSTER.await("a successor answers", () -> succeeds(() -> numbersOf(named("superseded"))));
+    assertThat(numbersOf(named("superseded"))).containsExactly(1);
   }
 
   private static Boolean takeOver(String name, TaskContext task) {
@@ -139,13 +181,14 @@ final class NamedActorFaultsIT {
         "a successor makes a checkpoint",
         () ->
             succeeds(() -> {
-              index.run(each -> each.numbers.add(3));
-              index.checkpoint();
+              NamedActor<Documents> next = named("cut-off");
+              next.run(each -> each.numbers.add(3));
+              next.checkpoint();
             }));
-    assertThat(index.node().value()).isNotEqualTo(worker);
+    assertThat(named("cut-off").node().value()).isNotEqualTo(worker);
     CLUSTER.heal();
     CLUSTER.awaitMembers(3);
-    index.stop();
+    named("cut-off").stop();
     assertThat(numbersOf(named("cut-off"))).containsExactly(1, 3);
   }
 }

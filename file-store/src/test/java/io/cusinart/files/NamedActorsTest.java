@@ -126,7 +126,7 @@ final class NamedActorsTest extends ClientOfTwoNodes {
   }
 
   @Test
-  void handleReportsLostStateOnceUnlessTheFactoryRebuildsIt() {
+  void handleKeepsReportingLostStateUnlessTheFactoryRebuildsIt() {
     NamedActor<AtomicInteger> plain = counter(engine, "lost");
     NamedActor<AtomicInteger> rebuilt =
         engine.named(
@@ -142,7 +142,8 @@ final class NamedActorsTest extends ClientOfTwoNodes {
     assertThatThrownBy(() -> plain.run(AtomicInteger::get))
         .isInstanceOf(RuntimeFailure.Indeterminate.class)
         .hasMessageContaining("the actor [lost] was replaced, and has lost its state");
-    assertThat(increment(plain)).isEqualTo(2);
+    assertThatThrownBy(() -> increment(plain)).hasMessageContaining("call named() again");
+    assertThat(increment(counter(engine, "lost"))).as("no stale call has run").isEqualTo(2);
   }
 
   @Test
@@ -189,16 +190,32 @@ final class NamedActorsTest extends ClientOfTwoNodes {
     var old = new Documents();
     Checkpoint first = checkpoints.open("fenced", "Documents", old);
     old.numbers.add(1);
-    assertThat(first.save(false)).isTrue();
+    assertThat(first.save()).isTrue();
+    assertThat(first.markOutdated()).isTrue();
 
     Checkpoint second = checkpoints.open("fenced", "Documents", new Documents());
     old.numbers.add(2);
 
-    assertThat(first.save(true)).isFalse();
+    assertThat(first.save()).isFalse();
     assertThat(second.lineage()).isNotEqualTo(first.lineage());
     var loaded = new Documents();
     var _ = checkpoints.open("fenced", "Documents", loaded);
     assertThat(loaded.numbers).containsExactly(1);
+  }
+
+  @Test
+  void objectWithoutUnsavedCallsPassesOnItsLineageAndTakesNoFurtherCall() throws IOException {
+    var checkpoints = new ActorCheckpoints(store);
+    Checkpoint first = checkpoints.open("complete", "Documents", new Documents());
+    assertThat(first.markOutdated()).isTrue();
+    assertThat(first.save()).isTrue();
+
+    Checkpoint second = checkpoints.open("complete", "Documents", new Documents());
+    Checkpoint third = checkpoints.open("complete", "Documents", new Documents());
+
+    assertThat(List.of(second.lineage(), third.lineage())).containsOnly(first.lineage());
+    assertThat(first.markOutdated()).isFalse();
+    assertThat(second.markOutdated()).isFalse();
   }
 
   @Test
@@ -208,7 +225,7 @@ final class NamedActorsTest extends ClientOfTwoNodes {
     store.put(BUCKET, "golden", HexFormat.of().parseHex(stored));
     var loaded = new Documents();
 
-    assertThat(new ActorCheckpoints(store).open("golden", "Documents", loaded).save(true)).isTrue();
+    assertThat(new ActorCheckpoints(store).open("golden", "Documents", loaded).save()).isTrue();
 
     assertThat(loaded.numbers).containsExactly(7);
     try (InputStream saved = store.open(BUCKET, "golden")) {

@@ -268,7 +268,8 @@ public interface ExecutionEngine extends AutoCloseable {
 
   /**
    * Returns the living actor of a name, or {@linkplain #spawn spawns} it. Of the programs that race
-   * for a name, only one runs its factory. Blocks until the object exists.
+   * for a name, only one runs its factory. Blocks until the object exists. Asking again for a
+   * living actor takes one round trip to its worker.
    *
    * @param name 1 to 200 of {@code A-Z a-z 0-9 . _ : / -}, beginning with a letter or digit
    * @param type a class or interface of the object, which is matched by its simple name

@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /**
  * The object of a {@link NamedActor} whose state is kept in the file store. Its methods run while
- * no call does.
+ * no call does. If a call other than a read is interrupted, the object ends without saving.
  */
 public interface Checkpointed {
 

@@ -12,10 +12,11 @@ import java.util.concurrent.CompletionStage;
  * <p>The actor lives until it is {@linkplain #stop stopped}, or until all programs that have asked
  * for its name have ended. If its object is gone, the next call has the factory create another.
  *
- * <p><b>Lost state.</b> If the new object lacks the last state of the old one, each handle throws
- * {@link RuntimeFailure.Indeterminate} once, from a call other than {@code read}. It does not for
- * an actor {@linkplain ActorOptions#withRestarts with restarts}, whose factory rebuilds the state,
- * unless the object is {@link Checkpointed}.
+ * <p><b>Lost state.</b> A handle means one history of the object. It and its copies go on with a
+ * new object that has the whole state of the old one. Otherwise they throw {@link
+ * RuntimeFailure.Indeterminate} from then on, and the program calls {@code named} again, which is
+ * cheap enough for each request. A handle {@linkplain ActorOptions#withRestarts with restarts} goes
+ * on with any new object, unless one of the two is {@link Checkpointed}.
  *
  * <p>An object that has been superseded takes no more calls.
  *
@@ -41,9 +42,9 @@ public interface NamedActor<T> extends ActorHandle<T> {
    * Saves the state of a {@link Checkpointed} object, after the earlier calls of this handle.
    * Blocks.
    *
-   * @throws RuntimeFailure.Indeterminate if calls may have been lost with an object since this
-   *     handle was created or this method was last called; repeat them. Each thread that has made
-   *     such calls gets the exception
+   * @throws RuntimeFailure.Indeterminate if a call of this handle or of a copy may have been lost;
+   *     repeat the calls since the last checkpoint with a new handle
+   * @throws RuntimeFailure.Unavailable if the state cannot be saved now
    * @throws RuntimeFailure.Invalid if the object is not {@code Checkpointed}
    */
   void checkpoint();

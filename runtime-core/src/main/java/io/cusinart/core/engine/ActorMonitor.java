@@ -7,6 +7,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
 import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.handles.NamedHandle;
+import io.cusinart.core.internal.names.MissingWorkers;
 import io.cusinart.core.internal.spawned.ActorTask;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.services.KernelServices;
@@ -41,9 +42,7 @@ final class ActorMonitor {
   private static final Duration SEARCH_INTERVAL = Duration.ofMillis(250);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The time after which this node would know a worker that has only just joined. */
-  private static final long NEWS_NANOS = Duration.ofSeconds(5).toNanos();
-
+  final MissingWorkers missing;
   private final KernelServices kernel;
   private final ActorTasks tasks;
   private final Set<Location> watched = ConcurrentHashMap.newKeySet();
@@ -62,6 +61,7 @@ final class ActorMonitor {
    */
   ActorMonitor(KernelServices kernel, ActorTasks tasks, Consumer<ActorAddress> onRestart) {
     this.onRestart = onRestart;
+    this.missing = MissingWorkers.of(kernel.membership());
     this.spawners =
         kernel
             .peers()
@@ -209,7 +209,9 @@ final class ActorMonitor {
     private final ReentrantLock moving = new ReentrantLock();
     private volatile ActorAddress address;
     private volatile boolean endedByLoss;
-    private volatile long learnedNanos = System.nanoTime();
+
+    /** Set if the search for the successor of a named actor has found or may have caused a loss. */
+    private volatile @Nullable String doubt;
 
     /**
      * Starts to follow an actor.
@@ -233,7 +235,10 @@ final class ActorMonitor {
 
     /** Returns the exception for the calls of an actor that has ended. */
     RuntimeFailure failure() {
-      return new RuntimeFailure.Invalid(ended.resultNow() + "; spawn another");
+      String known = doubt;
+      return known == null
+          ? new RuntimeFailure.Invalid(ended.resultNow() + "; spawn another")
+          : new RuntimeFailure.Indeterminate(known);
     }
 
     CompletionStage<String> watch() {
@@ -306,7 +311,7 @@ final class ActorMonitor {
               .filter(each -> each.incarnation() == checked.worker().incarnation())
               .map(each -> each.state() == NodeState.DOWN || each.state() == NodeState.DRAINING)
               .findFirst()
-              .orElseGet(() -> System.nanoTime() - learnedNanos > NEWS_NANOS);
+              .orElseGet(() -> missing.isLost(checked.worker()));
     }
 
     private void replace(ActorAddress lost) {
@@ -325,6 +330,10 @@ final class ActorMonitor {
                   this::moveTo, () -> endAsLost(", and no worker has taken it within its timeout"));
         }
       } catch (RuntimeFailure failed) {
+        if (failed instanceof RuntimeFailure.Indeterminate
+            && lost.restarts() == NamedHandle.ENDLESS_RESTARTS) {
+          doubt = failed.getMessage();
+        }
         endAsLost(", and its restart has failed: " + failed.getMessage());
       } finally {
         moving.unlock();
@@ -335,7 +344,6 @@ final class ActorMonitor {
       if (restartsHere) {
         onRestart.accept(address);
       }
-      learnedNanos = System.nanoTime();
       address = next;
     }
 

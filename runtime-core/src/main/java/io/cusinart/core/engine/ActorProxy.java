@@ -31,11 +31,20 @@ final class ActorProxy implements SpawnedHandle.Proxy {
   private final ReadSender reads;
   private final AtomicBoolean lossReported = new AtomicBoolean();
 
-  ActorProxy(SpawnedActors node, SpawnedActors.Key key, ActorMonitor.Location location) {
+  /**
+   * Creates a proxy.
+   *
+   * @param onDropped learns of each tell or ask that the runtime fails, before a later call is sent
+   */
+  ActorProxy(
+      SpawnedActors node,
+      SpawnedActors.Key key,
+      ActorMonitor.Location location,
+      Runnable onDropped) {
     this.node = node;
     this.key = key;
     this.location = location;
-    this.sender = new CallSender(node, key.codec(), location, this);
+    this.sender = new CallSender(node, key.codec(), location, this, onDropped);
     this.reads = new ReadSender(node, key.codec(), location, sender);
     node.census.add(this);
   }
@@ -64,7 +73,7 @@ final class ActorProxy implements SpawnedHandle.Proxy {
     return (CompletionStage<R>)
         switch (caller) {
           case BLOCKS -> afterTells(() -> enqueueAwaited(bytes));
-          case TAKES_STAGE -> enqueue(bytes);
+          case TAKES_STAGE -> enqueue(bytes, false);
           case IGNORES_RESULT -> tell(bytes);
         };
   }
@@ -97,14 +106,14 @@ final class ActorProxy implements SpawnedHandle.Proxy {
       throw new RuntimeFailure.Invalid(
           "%s would wait for itself; call its method directly, or use tell".formatted(address()));
     }
-    return enqueue(bytes);
+    return enqueue(bytes, true);
   }
 
-  private CompletionStage<@Nullable Object> enqueue(byte[] bytes) {
+  private CompletionStage<@Nullable Object> enqueue(byte[] bytes, boolean awaited) {
     ActorTasks.Context context = node.tasks.captureContextOfCall(bytes.length == 0);
     node.admit(sender);
     var result = new TaskFuture<@Nullable Object>();
-    sender.add(new QueuedCall(bytes, context, result, null));
+    sender.add(new QueuedCall(bytes, context, result, null, awaited));
     return result;
   }
 
@@ -113,7 +122,7 @@ final class ActorProxy implements SpawnedHandle.Proxy {
     Tells known = node.tellsOfCaller(key.codec());
     Tells tells = known == null ? new Tells() : known;
     tells.waitFor(sender, () -> node.admit(sender));
-    sender.add(new QueuedCall(bytes, context, null, tells.add(sender)));
+    sender.add(new QueuedCall(bytes, context, null, tells.add(sender), false));
     if (known == null) {
       // The task for which this thread works is unknown, and could not wait for the tell.
       tells

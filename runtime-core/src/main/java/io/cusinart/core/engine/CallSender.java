@@ -4,6 +4,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.Tells;
+import io.cusinart.core.internal.names.NamedFailure;
 import io.cusinart.core.internal.spawned.ActorTask;
 import io.cusinart.core.internal.spawned.NumberedCalls.Answer;
 import io.cusinart.core.serialization.Payload;
@@ -24,11 +25,15 @@ final class CallSender implements Tells.Receiver {
   private static final String CLOSED = "the engine was closed";
   private static final long STALL_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /** The time by which a worker's deadline may precede that of the caller, who has rounded it. */
+  private static final long ROUNDING_NANOS = Duration.ofMillis(20).toNanos();
+
   final CallBudget.Account account;
   private final SpawnedActors node;
   private final WaitProbe probe;
   private final UserObjectCodec codec;
   private final ActorMonitor.Location location;
+  private final Runnable onDropped;
 
   /** That of the first object, because the successors of a named actor have others. */
   private final UUID id;
@@ -46,13 +51,18 @@ final class CallSender implements Tells.Receiver {
   private final Object proxy;
 
   CallSender(
-      SpawnedActors node, UserObjectCodec codec, ActorMonitor.Location location, Object proxy) {
+      SpawnedActors node,
+      UserObjectCodec codec,
+      ActorMonitor.Location location,
+      Object proxy,
+      Runnable onDropped) {
     this.node = node;
     this.probe = new WaitProbe(node);
     this.codec = codec;
     this.location = location;
     this.id = location.address().id();
     this.proxy = proxy;
+    this.onDropped = onDropped;
     this.account = node.budget.new Account();
   }
 
@@ -148,7 +158,7 @@ final class CallSender implements Tells.Receiver {
                   : unknown(batch, cause.getMessage()));
       case Outcome.Unknown<?>(String detail, _) -> onUnknown(batch, detail);
       case Outcome.Cancelled<?>(_, var by, _) when by == Outcome.Cause.DEADLINE ->
-          onUnknown(batch, describeTimeout(batch));
+          onUnknown(batch, describeInterrupt(batch));
       case Outcome.Cancelled<?> _ -> giveUp(batch.afterUnknownOutcome(), CLOSED);
     }
   }
@@ -168,7 +178,7 @@ final class CallSender implements Tells.Receiver {
 
   /** The calls that have waited for as long fail too, so that a blocked actor's queue empties. */
   private void onNotStarted(CallBatch batch) {
-    failFirst(queue.queuedAtLastBatch(), notSent(describeTimeout(batch)));
+    failFirst(queue.queuedAtLastBatch(), notSent(describeInterrupt(batch)));
   }
 
   private void onResults(CallBatch batch, Answer answer, Receipt receipt) {
@@ -201,11 +211,16 @@ final class CallSender implements Tells.Receiver {
     ActorTask.Failure failure = answer.failure();
     boolean tell = batch.calls().get(answer.count() - 1).tells() != null;
     if (answer.timedOut()) {
-      RuntimeFailure late = unknown(batch, describeTimeout(batch));
+      RuntimeFailure late = unknown(batch, describeInterrupt(batch));
       return tell ? asFailureOfTell(late) : late;
     }
     if (failure == null) {
       return null;
+    }
+    RuntimeFailure ofRuntime =
+        NamedFailure.meaningOf(failure.type(), failure.message()).orElse(null);
+    if (ofRuntime != null) {
+      return tell ? asFailureOfTell(ofRuntime) : ofRuntime;
     }
     String note = tell ? " (in a tell to %s)".formatted(batch.address()) : "";
     return decoder.cause(failure.withNote(note).toFlaw(), batch.address().node());
@@ -278,8 +293,12 @@ final class CallSender implements Tells.Receiver {
     long bytes = 0;
     for (int i = 0; i < calls.size(); i++) {
       Tells.Stream tells = calls.get(i).tells();
+      RuntimeFailure failure = calls.get(i).awaited() ? null : failures.apply(i);
+      if (failure != null && !(failure instanceof RuntimeFailure.ComputationFailed)) {
+        onDropped.run();
+      }
       if (tells != null) {
-        tells.onAnswered(failures.apply(i));
+        tells.onAnswered(failure);
       }
       bytes += calls.get(i).size();
     }
@@ -305,7 +324,13 @@ final class CallSender implements Tells.Receiver {
         : new RuntimeFailure.Indeterminate(text);
   }
 
-  private static String describeTimeout(CallBatch batch) {
+  /** A worker reports each cancellation of a batch in the same way, whatever its cause. */
+  private String describeInterrupt(CallBatch batch) {
+    if (!batch.isOverdue(System.nanoTime() + ROUNDING_NANOS)) {
+      return node.isOpen()
+          ? "it was interrupted, because its program has ended or its worker is stopping"
+          : "it was interrupted, because this program is ending";
+    }
     return "it has not ended within %s ms; allow more time with ActorOptions.withTimeout"
         .formatted(batch.address().timeout().toMillis());
   }

@@ -17,12 +17,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a handle to the objects of its name. To the proxy, they look like the restarts of one
- * actor, so queued calls reach a successor in their order. Thread-safe.
+ * Connects handles to the objects that share one history of their name. To the proxy, they look
+ * like the restarts of one actor, so queued calls reach a successor in their order. No call reaches
+ * an object of another history. Thread-safe.
  */
 final class NameLink implements NamedHandle.Link {
 
-  private record Route(SpawnedHandle<Object> handle, ActorMonitor.Location location) {}
+  private record Route(SpawnedHandle<Object> handle, ActorProxy proxy) {}
 
   private final NamedActors node;
   private final NamedHandle.Definition definition;
@@ -32,14 +33,23 @@ final class NameLink implements NamedHandle.Link {
   private final AtomicInteger generation = new AtomicInteger();
   private volatile long user;
 
-  /** Null after a route has ended. Guarded by this object. */
-  private @Nullable Route route;
+  /** Keeps the link in the node's weak map. */
+  @SuppressWarnings("unused") // only a strong reference
+  private final @Nullable Object key;
+
+  /** Set for good when calls of this link are known to be lost. */
+  private volatile @Nullable String loss;
+
+  /** Null after a route has ended. Changed only under this object's lock. */
+  private volatile @Nullable Route route;
 
   NameLink(
       NamedActors node,
       NamedHandle.State state,
       ActorTasks.Context context,
-      UserObjectCodec codec) {
+      UserObjectCodec codec,
+      @Nullable Object key) {
+    this.key = key;
     this.node = node;
     this.definition = state.definition();
     this.context = context;
@@ -47,16 +57,21 @@ final class NameLink implements NamedHandle.Link {
     this.instance = new AtomicReference<>(state.instance());
     this.user = state.user();
     this.route = routeTo(state.instance());
+    if (state.lineage() != state.instance().lineage()
+        && (state.instance().checkpointed() || !definition.rebuilds())) {
+      this.loss = "has lost calls of this handle";
+    }
   }
 
   @Override
   public synchronized SpawnedHandle<Object> actor() {
+    requireIntact();
     Route known = route;
-    if (known != null && known.location().hasEnded()) {
+    if (known != null && known.proxy().location.hasEnded()) {
       route = null;
       throw new RuntimeFailure.Indeterminate(
           "earlier calls of the actor [%s] may not have run, and the next one looks for it again: %s"
-              .formatted(definition.name(), known.location().failure().getMessage()));
+              .formatted(definition.name(), known.proxy().location.failure().getMessage()));
     }
     // The user differs in another program, and after this node has joined its cluster again.
     if (known == null || user != node.programOf(context)) {
@@ -67,11 +82,47 @@ final class NameLink implements NamedHandle.Link {
     return known.handle();
   }
 
+  @Override
+  public void requireIntact() {
+    String known = loss;
+    if (known != null) {
+      throw new RuntimeFailure.Indeterminate(
+          "the actor [%s] %s; call named() again for a new handle, and repeat the calls"
+              .formatted(definition.name(), known));
+    }
+  }
+
+  /** Tests if a new handle may use this link for an object. Does not block. */
+  boolean leadsTo(Instance living) {
+    Route known = route;
+    return loss == null
+        && generation() == 0
+        && instance().equals(living)
+        && known != null
+        && !known.proxy().location.hasEnded();
+  }
+
+  @Override
+  public void stop() {
+    if (loss == null) {
+      routeTo(instance()).handle().close();
+    }
+  }
+
+  /** No checkpoint may confirm a call whose sender might never see its failure. */
+  private void onDroppedCall() {
+    if (instance().checkpointed() && loss == null) {
+      loss = "may not have run a tell or an ask since its last checkpoint";
+    }
+  }
+
   private Route routeTo(Instance first) {
     ActorMonitor.Location location =
         node.spawned.monitor.new Location(addressOf(first), this::next);
-    var proxy = new ActorProxy(node.spawned, new SpawnedActors.Key(first.id(), codec), location);
-    return new Route(new SpawnedHandle<>(location.address(), _ -> proxy), location);
+    var proxy =
+        new ActorProxy(
+            node.spawned, new SpawnedActors.Key(first.id(), codec), location, this::onDroppedCall);
+    return new Route(new SpawnedHandle<>(location.address(), _ -> proxy), proxy);
   }
 
   private Optional<ActorAddress> next(ActorAddress lost) {
@@ -89,6 +140,13 @@ final class NameLink implements NamedHandle.Link {
   private Instance resolve(@Nullable Instance lost) {
     long program = node.programOf(context);
     Instance found = new NameResolver(node, definition, context, lost).resolve();
+    if (!instance().isContinuedBy(found, definition)) {
+      loss =
+          instance().checkpointed()
+              ? "was replaced, and has lost the calls since its last checkpoint"
+              : "was replaced, and has lost its state, because it is neither Checkpointed nor asked for withRestarts";
+    }
+    requireIntact();
     if (!instance.getAndSet(found).equals(found)) {
       generation.incrementAndGet();
     }
@@ -118,8 +176,8 @@ final class NameLink implements NamedHandle.Link {
     return new NamedCall.Tell(wrap(Kind.TELL, action));
   }
 
-  @Override
-  public Instance instance() {
+  /** Returns the last known object of this history. */
+  Instance instance() {
     return requireNonNull(instance.get());
   }
 
@@ -129,8 +187,10 @@ final class NameLink implements NamedHandle.Link {
   }
 
   @Override
-  public NamedHandle.State stateWith(long lineage) {
-    return new NamedHandle.State(definition, instance(), user, lineage);
+  public NamedHandle.State state() {
+    Instance known = instance();
+    long lineage = loss == null ? known.lineage() : ~known.lineage();
+    return new NamedHandle.State(definition, known, user, lineage);
   }
 
   @Override

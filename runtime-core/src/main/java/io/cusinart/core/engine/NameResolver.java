@@ -1,6 +1,5 @@
 package io.cusinart.core.engine;
 
-import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.internal.handles.NamedHandle.Definition;
@@ -9,6 +8,7 @@ import io.cusinart.core.internal.names.NameLease;
 import io.cusinart.core.internal.names.NameMessage;
 import io.cusinart.core.internal.names.NameStore.Owner;
 import io.cusinart.core.internal.names.NamedFactory;
+import io.cusinart.core.internal.names.NamedFailure;
 import io.cusinart.core.internal.spawned.ActorTask;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;
@@ -32,15 +32,10 @@ final class NameResolver {
   /** The time beside that of the factory, in which the entities start or elect their leaders. */
   private static final Duration STORE_TIMEOUT = Duration.ofMinutes(1);
 
-  /** The time after which this node would know a worker that has only just joined. */
-  private static final long NEWS_NANOS = Duration.ofSeconds(5).toNanos();
-
   private final NamedActors node;
   private final Definition definition;
   private final ActorTasks.Context context;
   private final @Nullable Instance lost;
-  private @Nullable Owner owner;
-  private long learnedNanos;
   private String obstacle = "";
 
   /**
@@ -73,6 +68,22 @@ final class NameResolver {
             POLL_INTERVAL));
   }
 
+  /**
+   * Joins an object that had the name before, which saves the read of the entity. Returns empty
+   * unless its worker is healthy and still has it. Blocks.
+   */
+  Optional<Instance> confirm(Instance known) {
+    node.requireOpen();
+    MembershipView view = node.view();
+    boolean healthy =
+        view.self().equals(known.worker()) || view.trustedOthers().contains(known.worker());
+    return healthy
+            && join(new Owner(known.id(), known.worker()))
+                instanceof NameMessage.Joined(Instance living)
+        ? Optional.of(living)
+        : Optional.empty();
+  }
+
   private Optional<Instance> attempt() {
     node.requireOpen();
     obstacle = "another object of that name is still being created or closed";
@@ -103,17 +114,7 @@ final class NameResolver {
   }
 
   private boolean isLost(Owner found) {
-    if (!found.equals(owner)) {
-      owner = found;
-      learnedNanos = System.nanoTime();
-    }
-    return node.view().nodes().stream()
-        .filter(each -> each.incarnation() == found.worker().incarnation())
-        .map(each -> each.state() == NodeState.DOWN)
-        .findFirst()
-        .orElseGet(() ->
-            (lost != null && lost.worker().equals(found.worker()))
-                || System.nanoTime() - learnedNanos > NEWS_NANOS);
+    return node.spawned.monitor.missing.isLost(found.worker());
   }
 
   private NameMessage join(Owner of) {
@@ -146,6 +147,12 @@ final class NameResolver {
         definition.timeout().plus(earlier == null ? Duration.ZERO : NameLease.TAKEOVER);
     Duration timeout = Collections.min(List.of(wanted, MAX_TIMEOUT));
     var request = new ActorTask.Spawn(id, factory, definition.memoryBytes(), 0, timeout);
-    return new Owner(id, node.place(request, context, definition.target()).worker());
+    try {
+      return new Owner(id, node.place(request, context, definition.target()).worker());
+    } catch (RuntimeFailure.ComputationFailed failed) {
+      // The message begins with the class and the node.
+      String reason = failed.getMessage().substring(failed.getMessage().indexOf(": ") + 2);
+      throw NamedFailure.meaningOf(failed.remoteType(), reason).orElse(failed);
+    }
   }
 }

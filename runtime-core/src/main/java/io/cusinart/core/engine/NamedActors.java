@@ -19,7 +19,12 @@ import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
+import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
@@ -28,11 +33,36 @@ import org.jspecify.annotations.Nullable;
 /** Creates the handles of named actors on one node, and reaches their workers. Thread-safe. */
 public final class NamedActors {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:/-]{0,199}");
+  private static final byte[] NO_FACTORY = {};
+
+  /** Equal for the requests whose handles may share a link. The link keeps its key alive. */
+  private record Key(
+      NamedHandle.Definition withoutFactory,
+      ByteBuffer factory,
+      long program,
+      UserObjectCodec codec) {
+
+    static Key of(NamedHandle.Definition of, long program, UserObjectCodec codec) {
+      var withoutFactory =
+          new NamedHandle.Definition(
+              of.name(),
+              of.type(),
+              NO_FACTORY,
+              of.target(),
+              of.timeout(),
+              of.memoryBytes(),
+              of.rebuilds());
+      return new Key(withoutFactory, ByteBuffer.wrap(of.factory()), program, codec);
+    }
+  }
 
   final SpawnedActors spawned;
   private final KernelServices kernel;
   private final boolean worker;
   private final PeerClient<NameMessage, NameMessage> peers;
+
+  /** Lets a program ask for a name in each request, without a queue or a search for each. */
+  private final Map<Key, WeakReference<NameLink>> links = new WeakHashMap<>();
 
   NamedActors(KernelServices kernel, SpawnedActors spawned, boolean worker) {
     this.kernel = kernel;
@@ -55,22 +85,42 @@ public final class NamedActors {
         new NamedHandle.Definition(
             name,
             type.getSimpleName(),
-            factory == null ? new byte[0] : codec.encode(factory),
+            factory == null ? NO_FACTORY : codec.encode(factory),
             options.target(),
             options.timeout(),
             options.memoryBytes(),
             options.restarts() > 0);
     // The context is captured afterwards, because the encoding may extend the program's build.
     ActorTasks.Context context = spawned.tasks.captureContext();
-    NamedHandle.Instance found = new NameResolver(this, definition, context, null).resolve();
+    var key = Key.of(definition, programOf(context), codec);
+    var resolver = new NameResolver(this, definition, context, null);
+    NamedHandle.Instance found =
+        knownLink(key)
+            .flatMap(known -> resolver.confirm(known.instance()))
+            .orElseGet(resolver::resolve);
     var state = new NamedHandle.State(definition, found, programOf(context), found.lineage());
-    NamedHandle.Link link = new NameLink(this, state, context, codec);
+    NameLink link = sharedLink(key, state, context);
     return new NamedHandle<>(state, _ -> link);
+  }
+
+  private synchronized Optional<NameLink> knownLink(Key key) {
+    return Optional.ofNullable(links.get(key)).map(WeakReference::get);
+  }
+
+  private synchronized NameLink sharedLink(
+      Key key, NamedHandle.State state, ActorTasks.Context context) {
+    NameLink link = knownLink(key).filter(known -> known.leadsTo(state.instance())).orElse(null);
+    if (link == null) {
+      link = new NameLink(this, state, context, key.codec(), key);
+      links.remove(key);
+      links.put(key, new WeakReference<>(link));
+    }
+    return link;
   }
 
   /** Returns the link for a handle that a codec has decoded. */
   NamedHandle.Link linkOf(NamedHandle.State state, UserObjectCodec codec) {
-    return new NameLink(this, state, spawned.tasks.captureContext(), codec);
+    return new NameLink(this, state, spawned.tasks.captureContext(), codec, null);
   }
 
   void requireOpen() {

@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param bytes empty for the call that closes the actor
  * @param result null for a tell
  * @param tells null unless it is a tell
+ * @param awaited whether its sender blocks until it has the outcome
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record QueuedCall(
     byte[] bytes,
     ActorTasks.Context context,
     @Nullable CompletableFuture<@Nullable Object> result,
-    Tells.@Nullable Stream tells)
+    Tells.@Nullable Stream tells,
+    boolean awaited)
     implements CallQueue.Call {
 
   /** The heap that a queued call takes apart from its bytes. */

@@ -130,7 +130,7 @@ final class SpawnedActors {
     var key = new Key(address.id(), codec);
     ActorProxy proxy = Optional.ofNullable(proxies.get(key)).map(WeakReference::get).orElse(null);
     if (proxy == null) {
-      proxy = new ActorProxy(this, key, monitor.new Location(address, restart));
+      proxy = new ActorProxy(this, key, monitor.new Location(address, restart), () -> {});
       proxies.remove(key);
       proxies.put(key, new WeakReference<>(proxy));
     }

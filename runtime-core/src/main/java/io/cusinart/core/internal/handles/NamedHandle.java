@@ -7,17 +7,17 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
 import io.cusinart.api.actors.NamedActor;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.Registration;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handle of a named actor. It reports the loss of state, and leaves the delivery of calls to a
- * {@link Link} of the node that has created or decoded it. Thread-safe.
+ * The handle of a named actor. It leaves the delivery of calls to a {@link Link} of the node that
+ * has created or decoded it. Thread-safe.
  *
  * @param <T> type of the object
  */
@@ -56,17 +56,26 @@ public final class NamedHandle<T> implements NamedActor<T> {
       String label,
       ActorAddress.Program program,
       long lineage,
-      boolean checkpointed) {}
+      boolean checkpointed) {
+
+    /** Tests if a handle of this object may go on with another object of its name. */
+    public boolean isContinuedBy(Instance next, Definition request) {
+      return next.lineage == lineage || (request.rebuilds && !checkpointed && !next.checkpointed);
+    }
+  }
 
   /**
    * The encoded form of a handle. Immutable.
    *
    * @param user the program for which the worker keeps the object
-   * @param lineage the last one of which the handle's caller knows
+   * @param lineage differs from that of the instance if the handle has lost calls
    */
   public record State(Definition definition, Instance instance, long user, long lineage) {}
 
-  /** The purpose of a call. {@code FLUSH} saves only if the object has unsaved calls. */
+  /**
+   * The purpose of a call. {@code TELL} is any call for which its sender does not wait. {@code
+   * FLUSH} saves only if the object has unsaved calls.
+   */
   public enum Kind {
     CALL,
     TELL,
@@ -78,10 +87,16 @@ public final class NamedHandle<T> implements NamedActor<T> {
   /** The result of a call that has not run. */
   public record Refusal(String reason, boolean temporary) {}
 
-  /** The way from one node to the objects of a name. Thread-safe. */
+  /** The way from one node to the objects that share one history of a name. Thread-safe. */
   public interface Link {
-    /** Returns the handle that delivers calls to the current object. May block. */
+    /** Returns the handle that delivers calls, after {@link #requireIntact}. May block. */
     SpawnedHandle<Object> actor();
+
+    /** Throws {@code Indeterminate} if calls are known to be lost, and from then on always. */
+    void requireIntact();
+
+    /** Closes the object, and leaves the link open for its other handles. Blocks. */
+    void stop();
 
     /** Copies a call, and returns it in the form that a named object takes. */
     Call<Object, @Nullable Object> wrap(Kind kind, @Nullable Object call);
@@ -89,14 +104,11 @@ public final class NamedHandle<T> implements NamedActor<T> {
     /** Like {@link #wrap}, for a tell. */
     Action<Object> wrapTell(Object action);
 
-    /** Returns the last known object. */
-    Instance instance();
-
     /** Returns the number of replacements that this link has seen. */
     int generation();
 
-    /** Returns the state of a handle that knows this lineage. */
-    State stateWith(long lineage);
+    /** Returns the encoded form of its handles. */
+    State state();
 
     /** Tests if the node's engine is open. */
     boolean isOpen();
@@ -104,13 +116,6 @@ public final class NamedHandle<T> implements NamedActor<T> {
 
   private final State initial;
   private final Function<State, Link> links;
-  private final AtomicLong lineageOfCalls;
-  private final AtomicLong lineageOfCheckpoint;
-
-  /** The lineage at a thread's first call since its last checkpoint. */
-  @SuppressWarnings("ThreadLocalUsage") // Each thread must learn of its own lost calls.
-  private final ThreadLocal<@Nullable AtomicLong> lineageOfThread = new ThreadLocal<>();
-
   private final CompletableFuture<String> closed = new CompletableFuture<>();
   private volatile @Nullable Link link;
 
@@ -118,8 +123,6 @@ public final class NamedHandle<T> implements NamedActor<T> {
   public NamedHandle(State initial, Function<State, Link> links) {
     this.initial = initial;
     this.links = links;
-    this.lineageOfCalls = new AtomicLong(initial.lineage());
-    this.lineageOfCheckpoint = new AtomicLong(initial.lineage());
   }
 
   private synchronized Link link() {
@@ -131,7 +134,7 @@ public final class NamedHandle<T> implements NamedActor<T> {
   /** Returns the encoded form. */
   public State state() {
     Link known = link;
-    return known == null ? initial : known.stateWith(lineageOfCalls.get());
+    return known == null ? initial : known.state();
   }
 
   private SpawnedHandle<Object> actor() {
@@ -141,62 +144,38 @@ public final class NamedHandle<T> implements NamedActor<T> {
     return link().actor();
   }
 
-  /** Runs before and after a call, because the object may be replaced while the call is queued. */
-  private void reportLoss(AtomicLong known) {
-    Instance now = link().instance();
-    if (known.getAndSet(now.lineage()) != now.lineage()
-        && (now.checkpointed() || !initial.definition().rebuilds())) {
-      lineageOfCalls.set(now.lineage());
-      throw new RuntimeFailure.Indeterminate(
-          (now.checkpointed()
-                  ? "the actor [%s] was replaced, and has lost the calls since its last checkpoint; repeat them"
-                  : "the actor [%s] was replaced, and has lost its state; implement Checkpointed, or pass withRestarts if its factory rebuilds the state")
-              .formatted(name()));
-    }
-  }
-
-  private SpawnedHandle<Object> intactActor() {
-    SpawnedHandle<Object> actor = actor();
-    reportLoss(lineageOfCalls);
-    if (lineageOfThread.get() == null) {
-      lineageOfThread.set(new AtomicLong(lineageOfCalls.get()));
-    }
-    return actor;
-  }
-
   // The caller's compiler has checked the type of the result, and whether it may be null.
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"})
-  private <R extends @Nullable Object> R resultOf(@Nullable Object reply, AtomicLong lineage) {
+  private static <R extends @Nullable Object> R resultOf(@Nullable Object reply) {
     if (reply instanceof Refusal(String reason, boolean temporary)) {
       throw temporary
           ? new RuntimeFailure.Unavailable(reason, Duration.ZERO)
           : new RuntimeFailure.Invalid(reason);
     }
-    reportLoss(lineage);
     return (R) reply;
   }
 
   @Override
   public <R extends @Nullable Object> R call(Call<? super T, R> call) {
     var wrapped = link().wrap(Kind.CALL, requireNonNull(call, "call"));
-    return resultOf(intactActor().call(wrapped), lineageOfCalls);
+    return resultOf(actor().call(wrapped));
   }
 
   @Override
   public void run(Action<? super T> action) {
     var wrapped = link().wrap(Kind.CALL, requireNonNull(action, "action"));
-    var _ = resultOf(intactActor().call(wrapped), lineageOfCalls);
+    var _ = resultOf(actor().call(wrapped));
   }
 
   @Override
   public <R extends @Nullable Object> CompletionStage<R> ask(Call<? super T, R> call) {
-    var wrapped = link().wrap(Kind.CALL, requireNonNull(call, "call"));
-    return intactActor().ask(wrapped).thenApply(reply -> resultOf(reply, lineageOfCalls));
+    var wrapped = link().wrap(Kind.TELL, requireNonNull(call, "call"));
+    return actor().ask(wrapped).thenApply(NamedHandle::resultOf);
   }
 
   @Override
   public void tell(Action<? super T> action) {
-    intactActor().tell(link().wrapTell(requireNonNull(action, "action")));
+    actor().tell(link().wrapTell(requireNonNull(action, "action")));
   }
 
   @Override
@@ -209,7 +188,7 @@ public final class NamedHandle<T> implements NamedActor<T> {
       Call<? super T, R> call, Duration timeout) {
     var wrapped = link().wrap(Kind.READ, requireNonNull(call, "call"));
     CompletableFuture<@Nullable Object> reply = actor().read(wrapped, timeout);
-    CompletableFuture<R> result = reply.thenApply(value -> resultOf(value, lineageOfCalls));
+    CompletableFuture<R> result = reply.thenApply(NamedHandle::resultOf);
     var _ = result.whenComplete((_, _) -> reply.cancel(true));
     return result;
   }
@@ -226,20 +205,19 @@ public final class NamedHandle<T> implements NamedActor<T> {
 
   @Override
   public void checkpoint() {
-    if (!link().instance().checkpointed()) {
+    if (!state().instance().checkpointed()) {
       throw new RuntimeFailure.Invalid(
           "the actor [%s] has no checkpoints; let its class implement Checkpointed"
               .formatted(name()));
     }
-    Object reply = actor().call(link().wrap(Kind.SAVE, null));
-    AtomicLong own = lineageOfThread.get();
-    if (!(reply instanceof Refusal)) {
-      lineageOfThread.remove();
-    }
-    var _ = resultOf(reply, lineageOfCheckpoint);
-    if (own != null) {
-      reportLoss(own);
-    }
+    save(Kind.SAVE);
+  }
+
+  /** An earlier call may be dropped while this one is queued. */
+  private void save(Kind kind) {
+    Object reply = actor().call(link().wrap(kind, null));
+    link().requireIntact();
+    var _ = resultOf(reply);
   }
 
   @Override
@@ -255,11 +233,8 @@ public final class NamedHandle<T> implements NamedActor<T> {
   private void finish(boolean stop) {
     try {
       if (!closed.isDone() && link().isOpen()) {
-        SpawnedHandle<Object> actor = actor();
-        try (var _ = stop ? actor : null) {
-          Object reply = actor.call(link().wrap(Kind.FLUSH, null));
-          boolean saves = link().instance().checkpointed();
-          var _ = resultOf(reply, saves ? lineageOfCheckpoint : lineageOfCalls);
+        try (Registration _ = stop ? link()::stop : null) {
+          save(Kind.FLUSH);
         }
       }
     } finally {

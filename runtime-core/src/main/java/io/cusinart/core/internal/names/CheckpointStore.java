@@ -12,11 +12,15 @@ public interface CheckpointStore {
     long lineage();
 
     /**
-     * Saves the state. Returns false, and changes nothing, if another object has opened it since.
-     *
-     * @param last whether the object takes no further calls
+     * Records that the saved state is about to be outdated, unless that is recorded. Must precede
+     * each call that may change the object. Returns false if another object has opened it since.
      */
-    boolean save(boolean last) throws IOException;
+    boolean markOutdated();
+
+    /**
+     * Saves the state. Returns false, and changes nothing, if another object has opened it since.
+     */
+    boolean save() throws IOException;
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.cusinart.core.internal.names;
 
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.actors.ActorHandle;
 import io.cusinart.core.internal.handles.NamedHandle;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,10 @@ public record NamedCall(NamedHandle.Kind kind, byte[] call)
   public @Nullable Object apply(Object actor) throws Exception {
     Object result = ((NamedObject) actor).call(kind, call);
     if (result instanceof NamedHandle.Refusal refusal && kind == NamedHandle.Kind.TELL) {
-      throw new RuntimeFailure.Invalid(refusal.reason());
+      // As a failure, it is seen by the caller's node even if the program ignores the result.
+      throw refusal.temporary()
+          ? new NamedFailure.NotNow(refusal.reason())
+          : new NamedFailure.Refused(refusal.reason());
     }
     return result;
   }

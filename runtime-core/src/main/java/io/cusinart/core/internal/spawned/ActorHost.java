@@ -268,7 +268,7 @@ public final class ActorHost {
 
   private void end(UUID id) {
     census.remove(id);
-    HostedActor actor = actors.remove(id);
+    HostedActor actor = stopping ? actors.get(id) : actors.remove(id);
     if (actor != null) {
       beginClose(actor);
       actor.interruptCalls();
