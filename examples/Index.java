@@ -51,10 +51,18 @@ String nameOf(Path file) {
   return file.getFileName().toString();
 }
 
+// tag::named
+NamedActor<Words> shard(ExecutionEngine engine, int number) {
+  return engine.named("index-" + number, Shard.class, task -> new Words());
+}
+// end::named
+
+// tag::batch
 /** Adding a document twice does no harm, so a batch is repeated if its actor was lost. */
-void addBatch(NamedActor<Words> actor, List<Path> files) throws IOException {
+void addBatch(ExecutionEngine engine, int number, List<Path> files) throws IOException {
   for (int attempt = 1; ; attempt++) {
     try {
+      NamedActor<Words> actor = shard(engine, number);
       for (Path file : files) {
         actor.as(Shard.class).add(nameOf(file), Files.readString(file));
       }
@@ -67,38 +75,34 @@ void addBatch(NamedActor<Words> actor, List<Path> files) throws IOException {
     }
   }
 }
+// end::batch
 
-void add(List<NamedActor<Words>> shards, Path folder) throws IOException {
+void add(ExecutionEngine engine, Path folder) throws IOException {
   try (Stream<Path> entries = Files.list(folder)) {
     List<Path> files = entries.filter(Files::isRegularFile).toList();
     Function<Path, Integer> shardOf = file -> Math.floorMod(nameOf(file).hashCode(), 3);
     for (var batch : files.stream().collect(Collectors.groupingBy(shardOf)).entrySet()) {
-      addBatch(shards.get(batch.getKey()), batch.getValue());
+      addBatch(engine, batch.getKey(), batch.getValue());
     }
     IO.println("added " + files.size() + " documents");
   }
 }
 
-void find(List<NamedActor<Words>> shards, String word) {
-  Stream<String> found = shards.stream().flatMap(each -> each.as(Shard.class).find(word).stream());
+void find(ExecutionEngine engine, String word) {
+  Stream<String> found =
+      Stream.of(0, 1, 2).flatMap(each -> shard(engine, each).as(Shard.class).find(word).stream());
   IO.println(word + ": " + found.sorted().toList());
 }
 
 void main(String[] args) throws IOException {
   try (var cluster = Cusinart.connect()) {
-    // tag::named
-    var shards = new ArrayList<NamedActor<Words>>();
-    for (int i = 0; i < 3; i++) {
-      shards.add(cluster.engine().named("index-" + i, Shard.class, task -> new Words()));
-    }
-    // end::named
     if (args.length == 2 && args[0].equals("add")) {
-      add(shards, Path.of(args[1]));
+      add(cluster.engine(), Path.of(args[1]));
     } else if (args.length == 2 && args[0].equals("find")) {
-      find(shards, args[1]);
+      find(cluster.engine(), args[1]);
     } else if (List.of(args).equals(List.of("find"))) {
       for (String word = IO.readln(); word != null; word = IO.readln()) {
-        find(shards, word.strip());
+        find(cluster.engine(), word.strip());
       }
     } else {
       IO.println("usage: Index.java add FOLDER | find [WORD]");

@@ -7,9 +7,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
@@ -58,18 +56,16 @@ class Visits {
   }
 
   private final ExecutionEngine engine;
-  private final Map<String, NamedActor<Shard>> shards = new HashMap<>();
   private int count;
 
   Visits(ExecutionEngine engine) {
     this.engine = engine;
   }
 
+  /** Asks for the name each time, because a kept handle would fail for good after a loss. */
   @Scheduled(fixedDelay = 20)
   void record() {
-    NamedActor<Shard> shard =
-        shards.computeIfAbsent(
-            "visits-" + count++ % 3, name -> engine.named(name, Log.class, task -> new Shard()));
+    NamedActor<Shard> shard = engine.named("visits-" + count++ % 3, Log.class, task -> new Shard());
     String visit = UUID.randomUUID().toString();
     shard.as(Log.class).add(visit);
     System.out.println("visit " + visit);
