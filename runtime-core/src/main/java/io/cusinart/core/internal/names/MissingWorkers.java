@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 
 /**
  * The times since which this node has missed workers, so that all actors of a dead worker share one
- * wait. A worker that the node has never seen is missed from the first question about it.
- * Thread-safe.
+ * wait. A worker that the node has never seen is missed from the first question about it, and its
+ * own predecessor from its join. Thread-safe.
  */
 public final class MissingWorkers {
   /** The time after which every node knows that a worker has joined or is down. */
@@ -35,6 +35,9 @@ public final class MissingWorkers {
   // Guarded by this object. Both hold incarnations.
   private final SequencedMap<Long, Absence> absences = new LinkedHashMap<>();
   private Set<Long> members = Set.of();
+
+  /** Guarded by this object. The last time at which this node knew no members. */
+  private long joinedNanos;
 
   MissingWorkers(Supplier<MembershipView> views, LongSupplier clock) {
     this.views = views;
@@ -57,24 +60,29 @@ public final class MissingWorkers {
       return false;
     }
     Set<Long> before = members;
+    if (before.isEmpty()) {
+      joinedNanos = clock.getAsLong();
+    }
     members =
         view.nodes().stream()
             .filter(each -> each.worker() && each.state() != NodeState.DOWN)
             .map(NodeInfo::incarnation)
             .collect(Collectors.toSet());
     members.forEach(absences::remove);
-    before.stream().filter(each -> !members.contains(each)).forEach(each -> miss(each, true));
+    before.stream()
+        .filter(each -> !members.contains(each))
+        .forEach(each -> miss(each, clock.getAsLong(), true));
     view.nodes().stream()
         .filter(each -> each.worker() && each.state() == NodeState.DOWN)
-        .forEach(each -> miss(each.incarnation(), true));
+        .forEach(each -> miss(each.incarnation(), clock.getAsLong(), true));
     return true;
   }
 
-  private Absence miss(long incarnation, boolean known) {
+  private Absence miss(long incarnation, long sinceNanos, boolean known) {
     Absence absence =
         absences.merge(
             incarnation,
-            new Absence(clock.getAsLong(), known),
+            new Absence(sinceNanos, known),
             (first, _) -> new Absence(first.sinceNanos(), first.known() || known));
     if (absences.size() > MAX_WORKERS) {
       absences.pollFirstEntry();
@@ -83,9 +91,12 @@ public final class MissingWorkers {
   }
 
   private synchronized Optional<Absence> absenceOf(PeerId worker) {
-    return refresh() && !members.contains(worker.incarnation())
-        ? Optional.of(miss(worker.incarnation(), false))
-        : Optional.empty();
+    if (!refresh() || members.contains(worker.incarnation())) {
+      return Optional.empty();
+    }
+    boolean predecessor = worker.id().equals(views.get().self().id());
+    long sinceNanos = predecessor ? joinedNanos : clock.getAsLong();
+    return Optional.of(miss(worker.incarnation(), sinceNanos, false));
   }
 
   private Duration lengthOf(Absence absence) {

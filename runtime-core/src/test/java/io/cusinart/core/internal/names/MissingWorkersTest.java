@@ -68,6 +68,16 @@ final class MissingWorkersTest {
   }
 
   @Test
+  void restartedWorkerMissesItsPredecessorSinceItsJoin() {
+    pass(60);
+    see(true, NodeState.UP);
+
+    pass(30);
+
+    assertThat(missing.goneFor(new PeerId(SELF.id(), 7))).isEqualTo(Duration.ofSeconds(25));
+  }
+
+  @Test
   void memberIsNotMissedEvenIfItWasUnknownBefore() {
     assertThat(missing.isLost(OTHER)).isFalse();
     pass(60);
