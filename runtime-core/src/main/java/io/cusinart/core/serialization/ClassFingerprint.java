@@ -1,5 +1,6 @@
 package io.cusinart.core.serialization;
 
+import io.cusinart.core.internal.handles.NamedHandle;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -21,10 +22,16 @@ import java.util.List;
  */
 final class ClassFingerprint {
 
+  /** A handle is encoded as its state, and is stored, so its own fields must not count. */
+  private static final long OF_NAMED_HANDLE = 0x5f77cce3f6c4441fL;
+
   private static final ClassValue<Long> DEFINITIONS =
       new ClassValue<>() {
         @Override
         protected Long computeValue(Class<?> type) {
+          if (type == NamedHandle.class) {
+            return OF_NAMED_HANDLE;
+          }
           return isNumbered(type) ? ofNumbered(type) : ClassDefinition.closureOf(type).hash();
         }
       };
