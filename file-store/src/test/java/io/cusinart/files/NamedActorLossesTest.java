@@ -179,7 +179,7 @@ final class NamedActorLossesTest extends ClientOfTwoNodes {
     OUTAGE.set(unavailable);
     assertThatThrownBy(() -> engine.named("outage", Unlucky.class, _ -> new Unlucky()))
         .isInstanceOf(RuntimeFailure.Unavailable.class)
-        .hasMessage("the actor [outage] cannot be created now: no quorum");
+        .hasMessageEndingWith("the actor [outage] cannot be created now: no quorum");
   }
 
   @Test

@@ -150,9 +150,7 @@ final class NameResolver {
     try {
       return new Owner(id, node.place(request, context, definition.target()).worker());
     } catch (RuntimeFailure.ComputationFailed failed) {
-      // The message begins with the class and the node.
-      String reason = failed.getMessage().substring(failed.getMessage().indexOf(": ") + 2);
-      throw NamedFailure.meaningOf(failed.remoteType(), reason).orElse(failed);
+      throw NamedFailure.meaningOf(failed.remoteType(), failed.getMessage()).orElse(failed);
     }
   }
 }
