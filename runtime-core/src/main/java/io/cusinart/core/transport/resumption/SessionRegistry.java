@@ -72,6 +72,12 @@ public final class SessionRegistry<S, R> {
     }
   }
 
+  /** Tests if the session of an initiator has an open link. */
+  public synchronized boolean isConnected(long initiator) {
+    Entry<S, R> entry = active.get(initiator);
+    return entry != null && entry.session().isConnected();
+  }
+
   /** Tests if these initiators have acknowledged all messages. */
   public synchronized boolean areAcknowledged(LongPredicate initiators) {
     return active.entrySet().stream()
