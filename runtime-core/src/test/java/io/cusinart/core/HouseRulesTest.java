@@ -127,6 +127,8 @@ final class HouseRulesTest {
           "Read.awaitValue",
           "Turns.beginShared",
           "ActorHost.answerWithoutCalls",
+          // On the thread of a factory, until the worker of an actor that it holds has replied.
+          "Keepers.hold",
           // On the caller of a spawned actor, while the node's unanswered calls are at their limit.
           "SpawnedActors.admit",
           "Tells.awaitOver",

@@ -1,6 +1,7 @@
 package io.cusinart.childjvms.isolation;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.execution.TaskScopes;
 import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.AttemptKey;
@@ -185,9 +186,7 @@ final class ChildJvm {
       surplus = inContainer && exceedsContainer();
       if (retired
           || isSurplusAndIdle()
-          || (build == null
-              ? commands.node().membership().now().member(kind.program()).isEmpty()
-              : build.unloaded().getAsBoolean())) {
+          || (build == null ? hasProgramEnded() : build.unloaded().getAsBoolean())) {
         retire();
       }
     }
@@ -197,6 +196,11 @@ final class ChildJvm {
     link.close();
     reader.join();
     failRuns(ChildExit.of(running.exitValue(), heapBytes, commands.findCrashReport(pid())));
+  }
+
+  private boolean hasProgramEnded() {
+    return commands.node().membership().now().member(kind.program()).isEmpty()
+        && !commands.node().service(TaskScopes.class).keeps(kind.program());
   }
 
   private boolean exceedsContainer() {
@@ -228,12 +232,15 @@ final class ChildJvm {
       case ChildMessage.Line(boolean error, String text) -> output.accept(error, text);
       case ChildMessage.GetShared(long call, String owner, long id) ->
           link.answer(call, () -> shared.getEncoded(owner, id).bytes());
-      case ChildMessage.Share(long call, byte[] bytes) ->
+      case ChildMessage.Share(long call, byte[] bytes, var headers) ->
           link.answer(
               call,
               () ->
                   ByteBuffer.allocate(Long.BYTES)
-                      .putLong(shared.share(new Payload(bytes), shared, origin).id())
+                      .putLong(
+                          shared
+                              .share(new Payload(bytes), shared, origin.withHeaders(headers))
+                              .id())
                       .array());
       case ChildMessage.Release(long id) -> shared.releaseFor(kind.program(), id);
       case ChildMessage.Decoded decoded -> pass(decoded.key(), message);

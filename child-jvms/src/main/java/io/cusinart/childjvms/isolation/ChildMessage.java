@@ -57,8 +57,12 @@ sealed interface ChildMessage {
   /** Asks the worker for the bytes of a shared value. */
   record GetShared(long call, String owner, long value) implements ChildMessage {}
 
-  /** Asks the worker to own a value. Answered with the eight bytes of its id. */
-  record Share(long call, byte[] bytes) implements ChildMessage {}
+  /**
+   * Asks the worker to own a value. Answered with the eight bytes of its id.
+   *
+   * @param headers those of the task that shares it, which name its keeper
+   */
+  record Share(long call, byte[] bytes, Map<String, String> headers) implements ChildMessage {}
 
   /** The answer to a call. */
   record Answer(long call, byte[] bytes) implements ChildMessage {}

@@ -8,6 +8,7 @@ import io.cusinart.api.Stages;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.code.BuildClassLoader;
 import io.cusinart.core.execution.BodyThreads;
+import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskRefusedException;
 import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.internal.blocks.BlockService;
@@ -224,8 +225,11 @@ final class ChildServices {
   }
 
   private Shared<?> share(Payload value, UserObjectCodec codec) {
+    CallingBody task = BodyThreads.caller();
+    Map<String, String> headers = task == null ? Map.of() : task.originOfChildren().headers();
     byte[] answer =
-        Stages.join(link.call(call -> new ChildMessage.Share(call, value.bytes()), CALL_TIMEOUT));
+        Stages.join(
+            link.call(call -> new ChildMessage.Share(call, value.bytes(), headers), CALL_TIMEOUT));
     long id = ByteBuffer.wrap(answer).getLong();
     return new SharedHandle<>(
         worker,

@@ -8,6 +8,7 @@ import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.shared.SharedValues;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /** Stores, loads and unloads the builds that were shipped to a worker. Thread-safe. */
@@ -51,6 +53,7 @@ public final class BuildLoader {
       Optional<Path> directory) {}
 
   private final Worker worker;
+  private final LongPredicate kept;
   private final CodeStore store;
   private final LoadedBuilds builds = new LoadedBuilds();
   private final BuildRemains remains = new BuildRemains(builds);
@@ -60,8 +63,14 @@ public final class BuildLoader {
 
   private volatile Runnable unloadListener = () -> {};
 
-  /** Creates a loader without builds, for a worker with this class path. */
-  public BuildLoader(Worker worker, CodeSettings settings, ClassPath classPath) {
+  /**
+   * Creates a loader without builds, for a worker with this class path.
+   *
+   * @param kept tests if the tasks of an ended program may still arrive; it must not block
+   */
+  public BuildLoader(
+      Worker worker, CodeSettings settings, ClassPath classPath, LongPredicate kept) {
+    this.kept = kept;
     this.worker = worker;
     this.store =
         new CodeStore(
@@ -74,6 +83,11 @@ public final class BuildLoader {
   /** Tests if the worker's own class path has a file of this name. */
   boolean hasOwnFile(String name) {
     return worker.loader().getResource(name) != null;
+  }
+
+  /** Tests if a program is a member, or is kept after its end. */
+  boolean isNeeded(long program, MembershipView view) {
+    return view.member(program).isPresent() || kept.test(program);
   }
 
   /** Returns the hashes of the files of recent builds, by their checksums. */
@@ -124,7 +138,7 @@ public final class BuildLoader {
       registerProviders(build);
       warnOfEditedPlugins(build);
     }
-    if (worker.kernel().membership().now().member(program.incarnation()).isEmpty()) {
+    if (!isNeeded(program.incarnation(), worker.kernel().membership().now())) {
       // The program has ended during the transfer.
       retire(build);
     }

@@ -35,6 +35,8 @@ record BuildNegotiation(
   static final int MAX_ATTEMPTS = 5;
 
   private static final Logger AUDIT = LoggerFactory.getLogger(AuditLog.LOGGER);
+  private static final String NOT_IN_BUILD =
+      "it is not in the jars and class folders of the program";
   private static final String SHIPPING_OFF =
       "restart the workers with this build, or turn on " + CodeSettings.SHIPPING + " there";
 
@@ -61,7 +63,7 @@ record BuildNegotiation(
       return BuildChoice.OWN;
     }
     try {
-      return new BuildChoice(fetch(), "it is not in the jars and class folders of the program");
+      return new BuildChoice(fetch(), NOT_IN_BUILD);
     } catch (RuntimeFailure.Invalid obstacle) {
       return withoutShipping(
           String.valueOf(obstacle.getMessage()),
@@ -124,7 +126,25 @@ record BuildNegotiation(
     }
   }
 
-  private LoadedBuild fetch() {
+  /**
+   * Fetches the build of a program from the worker of a keeper, which stands for the client.
+   * Returns nothing if that worker uses its own classes.
+   */
+  Optional<BuildChoice> fetchKept(long program) {
+    if (!(call(new CodeMessage.ListKeptFiles(program, stamp), CodeMessage.class)
+        instanceof CodeMessage.FileList list)) {
+      return Optional.empty();
+    }
+    try {
+      LoadedBuild build = load(list, this::read, requireSender(), new PeerId(client.id(), program));
+      return Optional.of(new BuildChoice(build, NOT_IN_BUILD));
+    } catch (RuntimeFailure.Invalid obstacle) {
+      throw new RuntimeFailure.Invalid(recordNotShipped(String.valueOf(obstacle.getMessage())));
+    }
+  }
+
+  /** Returns the identity of a client that may ship code; empty without TLS. */
+  private Optional<PeerIdentity> requireSender() {
     Optional<PeerIdentity> sender = worker.identities().apply(client);
     if (worker.tls() && sender.filter(each -> each.may(Role.DEPLOY)).isEmpty()) {
       String who = sender.map(PeerIdentity::described).orElse(client.toString());
@@ -135,6 +155,11 @@ record BuildNegotiation(
                   sender.map(each -> each.name().value()).orElse(client.toString()),
                   sender.filter(PeerIdentity::isOfReplicas).isPresent() ? " --replicas" : ""));
     }
+    return sender;
+  }
+
+  private LoadedBuild fetch() {
+    Optional<PeerIdentity> sender = requireSender();
     // Begins before the client can name this worker to the others.
     Runnable endDownload = relay.beginDownload(stamp);
     try {
@@ -145,18 +170,21 @@ record BuildNegotiation(
       MembershipView view = worker.kernel().membership().now();
       Optional<PeerId> other = view.member(list.relay()).filter(each -> !each.equals(view.self()));
       if (other.isEmpty()) {
-        return load(list, this::read, sender);
+        return load(list, this::read, sender, client);
       }
       endDownload.run();
       var source = new BuildRelay.RelayedSource(peers, other.get(), stamp, this::read);
-      return load(list, source, sender);
+      return load(list, source, sender, client);
     } finally {
       endDownload.run();
     }
   }
 
   private LoadedBuild load(
-      CodeMessage.FileList list, CodeStore.Source source, Optional<PeerIdentity> sender) {
+      CodeMessage.FileList list,
+      CodeStore.Source source,
+      Optional<PeerIdentity> sender,
+      PeerId program) {
     List<CodeFile> files = list.files();
     long bytes = files.stream().mapToLong(CodeFile::size).sum();
     if (bytes > worker.settings().maxBuildBytes()) {
@@ -170,7 +198,7 @@ record BuildNegotiation(
             CodeFile.idOf(files),
             each.described(),
             files.stream().map(file -> file.name() + " " + file.hash()).toList()));
-    return worker.loader().load(list, source, client, list.environment());
+    return worker.loader().load(list, source, program, list.environment());
   }
 
   private byte[] read(CodeFile file, long offset) {

@@ -5,7 +5,9 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.protocol.context.Keeper;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.transport.security.AuditLog;
@@ -19,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 
 /**
  * The worker's side of code shipping: selects the classes for the tasks of each client, by one
@@ -64,7 +65,6 @@ public final class BuildSelector {
   private final BuildRelay relay;
   private final PeerClient<CodeMessage, CodeMessage> peers;
   private final Map<Key, CompletableFuture<BuildChoice>> choices = new ConcurrentHashMap<>();
-  private volatile LongPredicate kept = _ -> false;
 
   /** Starts the selector of a worker with this class path. */
   public BuildSelector(Parts parts, ClassPath classPath) {
@@ -81,17 +81,9 @@ public final class BuildSelector {
             .kernel()
             .membership()
             .onChange(view ->
-                choices
-                    .keySet()
-                    .removeIf(
-                        key -> view.member(key.program()).isEmpty() && !kept.test(key.program())));
+                choices.keySet().removeIf(key -> !parts.loader().isNeeded(key.program(), view)));
     var _ =
         parts.kernel().membership().onChange(new PeerBuilds(parts.kernel(), own, peers)::onMembers);
-  }
-
-  /** Sets the test for the ended programs whose tasks may still arrive. It must not block. */
-  public void keepChoicesOf(LongPredicate programs) {
-    kept = programs;
   }
 
   private static boolean isRetired(CompletableFuture<BuildChoice> choice) {
@@ -102,6 +94,9 @@ public final class BuildSelector {
   private CompletionStage<CodeMessage> onRequest(PeerId from, CodeMessage request) {
     if (request instanceof CodeMessage.Read read) {
       return relay.answer(read);
+    }
+    if (request instanceof CodeMessage.ListKeptFiles(long program, long stamp)) {
+      return CompletableFuture.completedStage(listKept(new Key(program, stamp)));
     }
     if (request instanceof CodeMessage.GetDigest(long stamp, _, long source) && source != 0) {
       return CompletableFuture.completedStage(
@@ -115,26 +110,42 @@ public final class BuildSelector {
     }
     if (request instanceof CodeMessage.Announce(long stamp) && stamp != own.stamp()) {
       // The reply tells the client that it would have been asked for its files by now.
-      return choiceOf(new Key(from.incarnation(), stamp))
+      return choiceOf(new Key(from.incarnation(), stamp), Optional.empty())
           .<CodeMessage>handle((_, _) -> new CodeMessage.Done())
           .completeOnTimeout(new CodeMessage.Done(), MAX_ANNOUNCE_SECONDS, TimeUnit.SECONDS);
     }
     return CompletableFuture.completedStage(new CodeMessage.Done());
   }
 
+  private CodeMessage listKept(Key key) {
+    CompletableFuture<BuildChoice> choice =
+        key.stamp() == own.stamp()
+            ? CompletableFuture.completedFuture(BuildChoice.OWN)
+            : choices.get(key);
+    if (choice == null || choice.state() != Future.State.SUCCESS) {
+      throw new RuntimeFailure.Invalid("the worker of its actor no longer has it");
+    }
+    LoadedBuild build = choice.resultNow().build();
+    return build == null
+        ? new CodeMessage.Done()
+        : new CodeMessage.FileList(
+            build.files(), 0, Map.of(), build.shippedLoader().environment().passed());
+  }
+
   /**
    * Returns the classes for a task, whose build the caller must release. Blocks during a
    * negotiation, while other tasks may use the body's slot.
    *
+   * @param keeper that of the task, whose worker has the build even if the program has ended
    * @throws TaskRefusedException if the worker cannot run the task
    */
-  public BuildChoice acquire(long program, long stamp, CallingBody body) {
+  public BuildChoice acquire(long program, long stamp, Optional<Keeper> keeper, CallingBody body) {
     if (stamp == own.stamp()) {
       return BuildChoice.OWN;
     }
     var key = new Key(program, stamp);
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      CompletableFuture<BuildChoice> pending = choiceOf(key);
+      CompletableFuture<BuildChoice> pending = choiceOf(key, keeper);
       BuildChoice choice = await(pending, body);
       LoadedBuild build = choice.build();
       if (build == null || build.tryAcquireForTask()) {
@@ -159,7 +170,7 @@ public final class BuildSelector {
     }
   }
 
-  private CompletableFuture<BuildChoice> choiceOf(Key key) {
+  private CompletableFuture<BuildChoice> choiceOf(Key key, Optional<Keeper> keeper) {
     CompletableFuture<BuildChoice> known = choices.get(key);
     if (known != null) {
       return known;
@@ -174,22 +185,43 @@ public final class BuildSelector {
           choice.completeOnTimeout(BuildChoice.OWN, MAX_COMPARISON_MILLIS, TimeUnit.MILLISECONDS);
     }
     // A thread of its own, because the cancellation of one task must not interrupt the transfer.
-    Thread.ofVirtual().name("cusinart-code").start(() -> negotiate(key, choice));
+    Thread.ofVirtual().name("cusinart-code").start(() -> negotiate(key, keeper, choice));
     return choice;
   }
 
-  private void negotiate(Key key, CompletableFuture<BuildChoice> choice) {
+  /** Asks the keeper's worker first, because a program that is still a member may have ended. */
+  private BuildChoice choose(Key key, Optional<Keeper> keeper) {
+    MembershipView view = parts.kernel().membership().now();
+    Optional<PeerId> client = view.member(key.program());
+    Optional<PeerId> host =
+        keeper
+            .flatMap(each -> view.member(each.worker()))
+            .filter(each -> parts.settings().shipping() && !each.equals(view.self()));
+    if (host.isPresent()) {
+      try {
+        Optional<BuildChoice> kept = negotiationWith(host.get(), key).fetchKept(key.program());
+        if (kept.isPresent() || client.isEmpty()) {
+          return kept.orElse(BuildChoice.OWN);
+        }
+      } catch (RuntimeFailure failed) {
+        if (client.isEmpty()) {
+          throw failed;
+        }
+      }
+    }
+    PeerId program =
+        client.orElseThrow(() ->
+            new RuntimeFailure.Unavailable("it is not a member of the cluster", FAILURE_LIFETIME));
+    return negotiationWith(program, key).run(own);
+  }
+
+  private BuildNegotiation negotiationWith(PeerId source, Key key) {
+    return new BuildNegotiation(parts, peers, relay, source, key.stamp());
+  }
+
+  private void negotiate(Key key, Optional<Keeper> keeper, CompletableFuture<BuildChoice> choice) {
     try {
-      PeerId client =
-          parts
-              .kernel()
-              .membership()
-              .now()
-              .member(key.program())
-              .orElseThrow(() ->
-                  new RuntimeFailure.Unavailable(
-                      "it is not a member of the cluster", FAILURE_LIFETIME));
-      choice.complete(new BuildNegotiation(parts, peers, relay, client, key.stamp()).run(own));
+      choice.complete(choose(key, keeper));
     } catch (RuntimeException | Error failed) { // the waiting tasks need an answer in any case
       if (parts.settings().shipping()) {
         choice.completeExceptionally(

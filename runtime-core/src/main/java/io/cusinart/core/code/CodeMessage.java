@@ -48,6 +48,12 @@ sealed interface CodeMessage {
   record ListFiles(long build, Map<String, String> known) implements CodeMessage {}
 
   /**
+   * Asks the worker of a keeper for the {@link FileList} of a program's build. The reply is {@link
+   * Done} if that worker runs the program's tasks with its own classes.
+   */
+  record ListKeptFiles(long program, long build) implements CodeMessage {}
+
+  /**
    * The files of a build.
    *
    * @param relay the incarnation of the worker from which the others read large files; 0 for none

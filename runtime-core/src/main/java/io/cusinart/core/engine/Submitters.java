@@ -11,6 +11,7 @@ import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.context.ActorHeader;
 import io.cusinart.core.protocol.context.ContextHeaders;
 import io.cusinart.core.protocol.context.IsolationHeaders;
+import io.cusinart.core.protocol.context.Keeper;
 import io.cusinart.core.protocol.context.Propagators;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -132,7 +133,7 @@ public final class Submitters {
     return ofBody(
         body,
         ActorHeader.isBelowActor(origin.headers())
-            ? origin.withHeaders(ActorHeader.removeAbove(origin.headers()))
+            ? origin.withHeaders(Keeper.replaceIn(ActorHeader.removeAbove(origin.headers()), null))
             : origin);
   }
 

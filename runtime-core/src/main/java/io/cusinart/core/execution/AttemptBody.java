@@ -266,7 +266,7 @@ final class AttemptBody {
 
   Origin originOfChildren() {
     writes().beforeSubmission();
-    Origin below = task.originOrNone().below(attempt.id());
+    Origin below = views.withKeeper(task.originOrNone().below(attempt.id()));
     String key = resultKey;
     return key == null ? below : below.withHeaders(AncestorKeys.add(below.headers(), key));
   }

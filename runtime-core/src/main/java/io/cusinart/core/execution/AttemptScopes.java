@@ -1,6 +1,8 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.protocol.Origin;
+import io.cusinart.core.protocol.context.Keeper;
 import io.cusinart.core.services.Registration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -28,6 +30,9 @@ public final class AttemptScopes implements Registration {
 
   /** The actor that has kept these scopes from the attempt of its factory, if any. */
   private volatile @Nullable UUID actor;
+
+  /** The keeper of the tasks that this actor submits, if any. */
+  private volatile @Nullable Keeper keeper;
 
   /** Those of the running task or of the actor. Created on demand, since few have any. */
   private volatile @Nullable Tells tells;
@@ -91,6 +96,14 @@ public final class AttemptScopes implements Registration {
   /** Returns the actor that runs on the attempt's thread, if any. */
   @Nullable UUID actor() {
     return owner.actor;
+  }
+
+  /** Gives the origin of a task the keeper of the actor that runs on the attempt's thread. */
+  Origin withKeeper(Origin origin) {
+    AttemptScopes current = owner;
+    return current.actor == null
+        ? origin
+        : origin.withHeaders(Keeper.replaceIn(origin.headers(), current.keeper));
   }
 
   /** Returns the tells of the task or actor that runs on the attempt's thread. */
@@ -200,6 +213,11 @@ public final class AttemptScopes implements Registration {
     public void assignTo(UUID id) {
       actor = id;
       tells = new Tells(false, true);
+    }
+
+    /** Sets the keeper of the tasks, values and actors that this actor creates from now on. */
+    public void setKeeper(Keeper next) {
+      keeper = next;
     }
 
     /** Waits for the tells of the factory, and throws the first failure. */

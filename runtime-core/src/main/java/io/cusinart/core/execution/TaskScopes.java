@@ -61,6 +61,11 @@ public interface TaskScopes {
     return false;
   }
 
+  /** Tests if an actor that may outlive a program still needs it on this worker. */
+  default boolean keeps(long program) {
+    return false;
+  }
+
   /** Has a program log a warning, unless it has logged one of this kind. Does not block. */
   default void warnProgram(long program, String kind, String text) {}
 }

@@ -19,6 +19,7 @@ final class NamedHandleSerializer extends Serializer<Object> {
   public Object read(Kryo kryo, Input input, Class<?> ignored) {
     var store = (SharedHandle.Store) kryo.getContext().get(SharedHandle.Store.class);
     if (kryo.readClassAndObject(input) instanceof NamedHandle.State state) {
+      HandleScan.onActor(state.instance().id(), state.instance().worker());
       return new NamedHandle<>(state, store::linkOf);
     }
     throw new UnsupportedTypeException("the handle of an actor has no name");

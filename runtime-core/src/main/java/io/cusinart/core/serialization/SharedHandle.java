@@ -86,6 +86,11 @@ public final class SharedHandle<T> implements Shared<T> {
     }
   }
 
+  /** Returns the name of the node that owns the value. */
+  public String owner() {
+    return owner;
+  }
+
   /** Returns the number by which the owner knows the value. */
   public long id() {
     return id;
@@ -132,7 +137,7 @@ public final class SharedHandle<T> implements Shared<T> {
       var store = (Store) kryo.getContext().get(Store.class);
       String owner = requireNonNull(input.readString(), "owner");
       long id = input.readLong();
-      return new SharedHandle<>(owner, id, store, () -> store.close(owner, id));
+      return HandleScan.onValue(new SharedHandle<>(owner, id, store, () -> store.close(owner, id)));
     }
   }
 }

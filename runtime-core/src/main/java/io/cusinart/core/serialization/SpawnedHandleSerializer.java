@@ -20,6 +20,7 @@ final class SpawnedHandleSerializer extends Serializer<Object> {
   public Object read(Kryo kryo, Input input, Class<?> ignored) {
     var store = (SharedHandle.Store) kryo.getContext().get(SharedHandle.Store.class);
     if (kryo.readClassAndObject(input) instanceof ActorAddress address) {
+      HandleScan.onActor(address.id(), address.worker());
       return new SpawnedHandle<>(address, store::proxyOf);
     }
     throw new UnsupportedTypeException("the handle of an actor has no address");

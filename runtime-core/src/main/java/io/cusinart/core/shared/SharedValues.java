@@ -14,6 +14,7 @@ import io.cusinart.core.internal.handles.NamedHandle;
 import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.internal.handles.SpawnedHandle;
 import io.cusinart.core.protocol.Origin;
+import io.cusinart.core.protocol.context.Keeper;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.SharedHandle;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -37,6 +38,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +73,7 @@ public final class SharedValues implements SharedHandle.Store {
   /** Stands for null in the cache. */
   private static final Object NULL = new Object();
 
-  /** Stands for the codec of the values that are cached as bytes, for child JVMs. */
+  /** Stands for the codec of the values that are cached as bytes. */
   private static final Object ENCODED = new Object();
 
   private final long maxOwnedBytes = Runtime.getRuntime().maxMemory() / 4;
@@ -92,6 +94,7 @@ public final class SharedValues implements SharedHandle.Store {
   private final RelayedCopies copies;
   private final ValueFetcher fetcher;
   private volatile @Nullable BiFunction<Payload, UserObjectCodec, Shared<?>> host;
+  private volatile ObjLongConsumer<Keeper> keepers = (_, _) -> {};
   private Set<PeerId> members = Set.of();
 
   /** Starts the service of a node, which lasts as long as the node. */
@@ -132,7 +135,17 @@ public final class SharedValues implements SharedHandle.Store {
               .formatted(open, encoded.size(), maxOwnedBytes),
           Duration.ofSeconds(1));
     }
-    return shareEncoded(encoded, store, origin);
+    SharedHandle<T> handle = shareEncoded(encoded, store, origin);
+    TaskId task = origin.parent();
+    if (task != null) {
+      Keeper.in(origin.headers()).ifPresent(each -> keepers.accept(each, origin.programOf(task)));
+    }
+    return handle;
+  }
+
+  /** Sets the function that learns the keeper and the program of each value that has a keeper. */
+  public void followKeepersWith(ObjLongConsumer<Keeper> follower) {
+    keepers = follower;
   }
 
   /** Shares bytes that the caller keeps in memory anyway, regardless of the limit. */
@@ -313,6 +326,15 @@ public final class SharedValues implements SharedHandle.Store {
     });
   }
 
+  /** Releases the values that these keepers, and their tasks and actors, have shared. */
+  public void endKeepers(Set<Keeper> ended) {
+    owned.forEach((id, value) -> {
+      if (Keeper.in(value.origin().headers()).filter(ended::contains).isPresent()) {
+        release(id);
+      }
+    });
+  }
+
   /** Drops the values that a codec has decoded, because its build is unloaded. */
   public void dropValuesOf(UserObjectCodec valueCodec) {
     cache.removeDecodedBy(valueCodec);
@@ -325,7 +347,7 @@ public final class SharedValues implements SharedHandle.Store {
     return values;
   }
 
-  /** Returns the bytes of a value, which are fetched once for all child JVMs. Blocks. */
+  /** Returns the bytes of a value, which are fetched once while they are cached. Blocks. */
   public Payload getEncoded(String owner, long id) {
     return (Payload)
         loadIntoCache(

@@ -12,10 +12,14 @@ import io.cusinart.core.internal.handles.ActorAddress;
 import io.cusinart.core.internal.handles.MethodCall;
 import io.cusinart.core.internal.handles.NamedHandle.Instance;
 import io.cusinart.core.internal.spawned.ActorHost;
+import io.cusinart.core.internal.spawned.Keepers;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.Origin;
+import io.cusinart.core.protocol.context.Keeper;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.core.shared.SharedValues;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,36 +27,38 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.LongConsumer;
+import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The named actors on a worker, and the programs that use them. An actor ends with the last of
- * these. Until then, the worker holds the build and the values of its spawner. Thread-safe.
+ * these, and of the keepers that hold it. Each is itself a {@link Keeper}. Thread-safe.
  */
 public final class NameHost {
   private final KernelServices kernel;
   private final MissingWorkers missing;
   private final ActorHost actors;
   private final UserObjectCodec ownCodec;
-  private final LongConsumer onReleased;
+  private final Keepers keepers;
+  private final FactoryCaptures captures;
 
   /** Guarded by this object, like the fields of the entries. */
   private final Map<UUID, Entry> entries = new HashMap<>();
 
-  /**
-   * Creates the host of a worker.
-   *
-   * @param onReleased is called for an ended program when one of its actors has been closed
-   */
+  /** Creates the host of a worker. */
   public NameHost(
-      KernelServices kernel, ActorHost actors, UserObjectCodec ownCodec, LongConsumer onReleased) {
+      KernelServices kernel,
+      ActorHost actors,
+      UserObjectCodec ownCodec,
+      Keepers keepers,
+      SharedValues shared) {
     this.kernel = kernel;
     this.missing = MissingWorkers.of(kernel.membership());
     this.actors = actors;
     this.ownCodec = ownCodec;
-    this.onReleased = onReleased;
+    this.keepers = keepers;
+    this.captures = new FactoryCaptures(shared);
   }
 
   /** Answers a request. Blocks. */
@@ -90,17 +96,17 @@ public final class NameHost {
     var program =
         new ActorAddress.Program(origin.programOf(task.id()), origin.build(), origin.output());
     var owner = new NameStore.Owner(request.id(), kernel.membership().now().self());
-    var entry = new Entry(request, program.incarnation());
+    UserObjectCodec codec = build == null ? ownCodec : build.codecs().values();
+    fetchEnvironment(task);
+    NamedFactory own = takeOver(request, codec);
+    var entry = new Entry(request);
     var object =
         new NamedObject(
-            request.name(),
-            new NameLease(names(), request.name(), owner, missing),
-            build == null ? ownCodec : build.codecs().values(),
-            entry);
-    add(entry, userOf(program.incarnation(), task.id().submitter()).orElse(program.incarnation()));
+            request.name(), new NameLease(names(), request.name(), owner, missing), codec, entry);
+    add(entry, program.incarnation(), task.id().submitter());
     Optional<Object> made;
     try {
-      made = object.create(request, task, this::checkpoints);
+      made = object.create(own, task, this::checkpoints);
     } catch (Throwable failed) { // from the program's code
       try (object) {
         throw failed;
@@ -120,9 +126,32 @@ public final class NameHost {
     return object;
   }
 
-  private synchronized void add(Entry entry, long user) {
+  /** The worker keeps it for the actor's tasks, which may first ask after the program's end. */
+  private static void fetchEnvironment(TaskContext task) {
+    try {
+      var _ = task.service(ProgramEnvironment.class);
+    } catch (RuntimeFailure.Unavailable _) {
+      // Only a task that needs the environment fails.
+    }
+  }
+
+  /** Makes the actor a keeper, and returns a factory whose values and actors last as long. */
+  private NamedFactory takeOver(NamedFactory request, UserObjectCodec codec)
+      throws InterruptedException {
+    // Otherwise this actor could hold the one that has spawned it, and neither would ever end.
+    boolean mayHold = actors.holdersOf(request.id()).isEmpty();
+    Keeper keeper = actors.makeKeeper(request.id());
+    BiConsumer<UUID, PeerId> hold =
+        mayHold ? (actor, worker) -> keepers.hold(actor, worker, keeper) : (_, _) -> {};
+    byte[] factory =
+        captures.takeOver(request.factory(), new FactoryCaptures.Factory(keeper, codec, hold));
+    return new NamedFactory(
+        request.name(), request.type(), request.id(), request.earlier(), factory);
+  }
+
+  private synchronized void add(Entry entry, long program, long sender) {
     entries.put(entry.id, entry);
-    entry.users.add(user);
+    entry.addUser(userOf(program, sender).orElse(program), program);
   }
 
   /** The program of a named actor may have ended, and then the node that asks stands for it. */
@@ -148,40 +177,51 @@ public final class NameHost {
           "the actor [%s] is of type %s, and not %s; use another name, or ask for its type"
               .formatted(entry.name, entry.type.getSimpleName(), request.type()));
     }
-    entry.users.add(user.get());
+    entry.addUser(user.get(), request.program());
     return new NameMessage.Joined(entry.instance);
   }
 
   /** Ends the actors that only this program has used. Does not block. */
   public synchronized void endProgram(long program) {
     for (Entry entry : List.copyOf(entries.values())) {
-      entry.spawnerEnded |= entry.spawner == program;
-      if (entry.users.remove(program) && entry.users.isEmpty()) {
-        entry.end();
+      if (entry.users.remove(program)) {
+        entry.endIfUnused();
       }
     }
   }
 
-  /** Tests if an actor still needs the build and the values of a program. */
-  public synchronized boolean holds(long program) {
-    return entries.values().stream().anyMatch(each -> each.spawner == program);
+  /** Releases the values of ended keepers, and the actors that have lost them. Does not block. */
+  public synchronized void endKeepers(Set<Keeper> ended) {
+    captures.endKeepers(ended);
+    List.copyOf(entries.values()).forEach(Entry::endIfUnused);
   }
 
   /** An actor from its claim to the name until its object is closed. */
   private final class Entry implements NamedObject.Lifecycle {
     private final UUID id;
     private final String name;
-    private final long spawner;
     private final Set<Long> users = new HashSet<>();
     private Class<?> type = Object.class;
     private @Nullable Instance instance;
     private boolean ending;
-    private boolean spawnerEnded;
 
-    Entry(NamedFactory request, long spawner) {
+    Entry(NamedFactory request) {
       this.id = request.id();
       this.name = request.name();
-      this.spawner = spawner;
+    }
+
+    /** A node need not stand for an ended program if a keeper holds the actor. */
+    void addUser(long user, long program) {
+      if (user == program
+          || actors.holdersOf(id).stream().noneMatch(keeper -> keeper.worker() == user)) {
+        users.add(user);
+      }
+    }
+
+    void endIfUnused() {
+      if (users.isEmpty() && actors.holdersOf(id).isEmpty()) {
+        end();
+      }
     }
 
     void open(Class<?> made, Instance living) {
@@ -206,16 +246,11 @@ public final class NameHost {
 
     @Override
     public void onClosed() {
-      boolean released;
       synchronized (NameHost.this) {
         entries.remove(id);
-        released = spawnerEnded;
       }
       if (instance != null) {
         actors.release(id);
-      }
-      if (released) {
-        onReleased.accept(spawner);
       }
     }
   }

@@ -2,6 +2,7 @@ package io.cusinart.core.internal.spawned;
 
 import static java.util.Objects.requireNonNull;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
@@ -13,6 +14,7 @@ import io.cusinart.core.internal.spawned.ActorTask.Results;
 import io.cusinart.core.internal.spawned.ActorTask.Spawned;
 import io.cusinart.core.internal.spawned.NumberedCalls.Answer;
 import io.cusinart.core.protocol.Origin;
+import io.cusinart.core.protocol.context.Keeper;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
@@ -23,14 +25,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The spawned actors on a worker. An actor ends when it is closed, with its program, or with the
- * incarnation of the worker. Thread-safe.
+ * The spawned actors on a worker. An actor ends when it is closed, with the last of its {@link
+ * ActorHolders}, or with the incarnation of the worker. Thread-safe.
  */
 public final class ActorHost {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(4);
@@ -42,10 +45,11 @@ public final class ActorHost {
   private final Membership membership;
   private final UserObjectCodec ownCodec;
   private final TaskScopes programs;
+  private final Keepers keepers;
   private final ActorCensus census;
   private final BatchRunner batches;
 
-  /** The labels of the actors that do not end with their programs. */
+  /** The labels of the actors that do not end with their holders. */
   private final Map<UUID, String> kept = new ConcurrentHashMap<>();
 
   private final Map<UUID, HostedActor> actors = new ConcurrentHashMap<>();
@@ -62,7 +66,12 @@ public final class ActorHost {
    * @param programs passes warnings to the programs of the actors
    */
   public ActorHost(
-      Membership membership, UserObjectCodec ownCodec, long heapBytes, TaskScopes programs) {
+      Membership membership,
+      UserObjectCodec ownCodec,
+      long heapBytes,
+      TaskScopes programs,
+      Keepers keepers) {
+    this.keepers = keepers;
     this.programs = programs;
     this.membership = membership;
     this.ownCodec = ownCodec;
@@ -73,7 +82,6 @@ public final class ActorHost {
 
   Spawned spawn(ActorTask.Spawn request, TaskContext task) throws Exception {
     CallingBody body = requireNonNull(BodyThreads.caller());
-    TaskScope.Build build = body.build();
     Origin origin = body.originOfChildren();
     MembershipView view = membership.now();
     PeerId self = view.self();
@@ -85,13 +93,8 @@ public final class ActorHost {
     if (refusal.isPresent()) {
       return new Spawned(self.id(), census.size(), null, refusal.get());
     }
-    var actor =
-        new HostedActor(
-            new HostedActor.Scope(self, program, request.restarts()),
-            build == null ? ownCodec : build.codecs().values(),
-            build);
-    actor.services.assignTo(request.id());
-    actors.put(request.id(), actor);
+    var scope = new HostedActor.Scope(self, program, request.restarts());
+    HostedActor actor = add(request.id(), scope, Keeper.in(origin.headers()), body.build());
     boolean created = false;
     try {
       Class<?> made = actor.create(request.factory(), task, request.timeout());
@@ -117,6 +120,18 @@ public final class ActorHost {
         end(request.id());
       }
     }
+  }
+
+  private HostedActor add(
+      UUID id, HostedActor.Scope scope, Optional<Keeper> spawner, TaskScope.@Nullable Build build) {
+    UserObjectCodec codec = build == null ? ownCodec : build.codecs().values();
+    var actor = new HostedActor(scope, new ActorHolders(spawner), codec, build);
+    actor.services.assignTo(id);
+    spawner.ifPresent(actor.services::setKeeper);
+    actors.put(id, actor);
+    // The end of a keeper is reported again if it is followed later.
+    spawner.ifPresent(keeper -> keepers.follow(keeper, scope.program()));
+    return actor;
   }
 
   private static String nameOf(Class<?> type) {
@@ -199,17 +214,71 @@ public final class ActorHost {
     return census;
   }
 
-  /** Ends the actors of a program. Does not block. */
+  /** Ends the actors that only their program has held. Does not block. */
   public void endProgram(long program) {
     actors.forEach((id, actor) -> {
-      if (actor.scope.program() == program && !kept.containsKey(id)) {
+      if (actor.scope.program() == program
+          && actor.holders.removeProgram()
+          && !kept.containsKey(id)) {
         release(id);
       }
     });
+  }
+
+  /** Forgets the answers of the actors of a program, all of which have ended. */
+  public void forgetAnswersOf(long program) {
     batches.endProgram(program);
   }
 
-  /** Lets an actor outlive its program until it is released. Must be called by its factory. */
+  /** Ends the actors that only these keepers have held. Does not block. */
+  public void endKeepers(Set<Keeper> ended) {
+    actors.forEach((id, actor) -> {
+      if (actor.holders.remove(ended) && !kept.containsKey(id)) {
+        release(id);
+      }
+    });
+  }
+
+  /** Lets an actor live as long as a keeper, unless it has ended. Does not block. */
+  public void hold(UUID id, Keeper keeper) {
+    HostedActor actor = actors.get(id);
+    if (actor != null) {
+      actor.holders.add(keeper);
+      var _ = makeKeeper(id, actor);
+      keepers.follow(keeper, actor.scope.program());
+    }
+  }
+
+  /** Returns the keepers that hold an actor. */
+  public Set<Keeper> holdersOf(UUID id) {
+    HostedActor actor = actors.get(id);
+    return actor == null ? Set.of() : actor.holders.keepers();
+  }
+
+  /**
+   * Lets an actor keep its program, and whatever it creates from now on, until its object is
+   * closed. Must be called by its factory.
+   *
+   * @throws RuntimeFailure.Invalid if the actor has ended
+   */
+  public Keeper makeKeeper(UUID id) {
+    HostedActor actor = actors.get(id);
+    if (actor == null) {
+      throw new RuntimeFailure.Invalid("the program of the actor has ended");
+    }
+    return makeKeeper(id, actor);
+  }
+
+  private Keeper makeKeeper(UUID id, HostedActor actor) {
+    var keeper = new Keeper(id, actor.scope.worker().incarnation());
+    if (keepers.open(keeper, actor.scope.program())) {
+      actor.services.setKeeper(keeper);
+      actor.whenClosed(() -> keepers.close(keeper));
+    }
+    return keeper;
+  }
+
+  /** Lets an actor outlive its holders until it is released. Must be called by its factory. */
   public void keep(UUID id, String label) {
     kept.put(id, label);
   }

@@ -17,6 +17,7 @@ import io.cusinart.core.support.exit.ExitError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,10 +35,11 @@ final class HostedActor {
 
   private static final int MAX_RESULT_BYTES = 1 << 20;
 
-  /** The worker and the program with which an actor ends, and its remaining restarts. */
+  /** The worker and the program of an actor, and its remaining restarts. */
   record Scope(PeerId worker, long program, int restarts) {}
 
   final Scope scope;
+  final ActorHolders holders;
 
   /** The name of the object's class, for messages. */
   volatile String type = "?";
@@ -47,14 +49,16 @@ final class HostedActor {
   private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
   final AttemptScopes.Kept services = BodyThreads.keepServices();
   private final Turns turns = new Turns();
-  private volatile boolean closed;
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
   /** Guarded by the turns. */
   private @Nullable Object object;
 
   /** Creates an actor without an object, on the thread of a task that uses this build. */
-  HostedActor(Scope scope, UserObjectCodec codec, TaskScope.@Nullable Build build) {
+  HostedActor(
+      Scope scope, ActorHolders holders, UserObjectCodec codec, TaskScope.@Nullable Build build) {
     this.scope = scope;
+    this.holders = holders;
     this.codec = codec;
     this.build = build;
     if (build != null) {
@@ -209,7 +213,12 @@ final class HostedActor {
 
   /** Tests if the close that {@link #beginClose} has begun is over. */
   boolean isClosed() {
-    return closed;
+    return closed.isDone();
+  }
+
+  /** Runs an action, which must not block, when {@link #isClosed} has become true. */
+  void whenClosed(Runnable action) {
+    var _ = closed.thenRun(action);
   }
 
   private void closeAndRelease(Consumer<Throwable> onFailure) {
@@ -222,7 +231,7 @@ final class HostedActor {
       onFailure.accept(failed);
     } finally {
       turns.end();
-      closed = true;
+      closed.complete(true);
       if (build != null) {
         build.release();
       }

@@ -6,12 +6,14 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.leases.ThinClients;
 import io.cusinart.core.program.ProgramEnvironment;
+import io.cusinart.core.protocol.context.Keeper;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +24,7 @@ import java.util.stream.Collectors;
 
 /**
  * The worker's side of {@link ProgramMessage#PROTOCOL}: it learns when a program has ended, and
- * keeps the environment of each program until then. Thread-safe.
+ * keeps the environment of each program until it is told to forget it. Thread-safe.
  *
  * <p>A program that closes says so itself, which is earlier than the membership shows it. Any other
  * has ended when it is no longer a member.
@@ -59,10 +61,16 @@ final class ProgramLifecycle {
       warnings.log(from, warning);
       return CompletableFuture.completedStage(request);
     }
+    if (request instanceof ProgramMessage.GetKeptEnvironment(long program)) {
+      ProgramEnvironment kept =
+          findFetched(program).orElseThrow(() -> unavailable("it is not a member of the cluster"));
+      return CompletableFuture.completedStage(
+          new ProgramMessage.Environment(kept.variables(), kept.properties()));
+    }
     if (!(request instanceof ProgramMessage.Ended)) {
       throw new RuntimeFailure.Invalid("a worker does not answer this request");
     }
-    end(from.incarnation());
+    onEnded.accept(from.incarnation());
     return CompletableFuture.completedStage(request);
   }
 
@@ -74,7 +82,7 @@ final class ProgramLifecycle {
               .filter(node -> node.state() != NodeState.DOWN)
               .map(NodeInfo::incarnation)
               .collect(Collectors.toSet());
-      members.stream().filter(each -> !now.contains(each)).forEach(this::end);
+      members.stream().filter(each -> !now.contains(each)).forEach(onEnded::accept);
       members = now;
     }
   }
@@ -95,32 +103,36 @@ final class ProgramLifecycle {
     }
   }
 
-  private void end(long program) {
+  /** Forgets an ended program. */
+  void forget(long program) {
     environments.remove(program);
     warned.removeIf(each -> each.program() == program);
-    onEnded.accept(program);
   }
 
   /**
    * Returns the environment of a client. Blocks during the first call for it.
    *
+   * @param keeper that of the task, whose worker is asked if the client has left
    * @throws RuntimeFailure.Unavailable if the client does not answer
    */
-  ProgramEnvironment environmentOf(long program) {
-    return ThinClients.callPatiently(kernel, program, () -> awaitEnvironment(program));
+  ProgramEnvironment environmentOf(long program, Optional<Keeper> keeper) {
+    return ThinClients.callPatiently(kernel, program, () -> awaitEnvironment(program, keeper));
   }
 
   /** Returns the environment of a client, or an empty one unless it has arrived. */
   ProgramEnvironment fetchedEnvironmentOf(long program) {
-    CompletableFuture<ProgramEnvironment> reply = environments.get(program);
-    return reply != null && reply.state() == Future.State.SUCCESS
-        ? reply.resultNow()
-        : ProgramEnvironment.EMPTY;
+    return findFetched(program).orElse(ProgramEnvironment.EMPTY);
   }
 
-  private ProgramEnvironment awaitEnvironment(long program) {
+  private Optional<ProgramEnvironment> findFetched(long program) {
+    return Optional.ofNullable(environments.get(program))
+        .filter(reply -> reply.state() == Future.State.SUCCESS)
+        .map(CompletableFuture::resultNow);
+  }
+
+  private ProgramEnvironment awaitEnvironment(long program, Optional<Keeper> keeper) {
     CompletableFuture<ProgramEnvironment> reply =
-        environments.computeIfAbsent(program, this::fetch);
+        environments.computeIfAbsent(program, _ -> fetch(program, keeper));
     try {
       return Stages.join(reply);
     } catch (RuntimeFailure.Unavailable | RuntimeFailure.Indeterminate failed) {
@@ -129,15 +141,15 @@ final class ProgramLifecycle {
     }
   }
 
-  private CompletableFuture<ProgramEnvironment> fetch(long program) {
-    PeerId client =
-        kernel
-            .membership()
-            .now()
-            .member(program)
-            .orElseThrow(() -> unavailable("it is not a member of the cluster"));
-    return programs
-        .call(client, new ProgramMessage.GetEnvironment())
+  private CompletableFuture<ProgramEnvironment> fetch(long program, Optional<Keeper> keeper) {
+    MembershipView view = kernel.membership().now();
+    return view.member(program)
+        .map(client -> programs.call(client, new ProgramMessage.GetEnvironment()))
+        .or(() ->
+            keeper
+                .flatMap(each -> view.member(each.worker()))
+                .map(host -> programs.call(host, new ProgramMessage.GetKeptEnvironment(program))))
+        .orElseThrow(() -> unavailable("it is not a member of the cluster"))
         .thenApply(ProgramMessage.Environment.class::cast)
         .thenApply(reply -> new ProgramEnvironment(reply.variables(), reply.properties()))
         .toCompletableFuture();

@@ -19,6 +19,9 @@ sealed interface ProgramMessage {
   /** Asks a client for its {@link Environment}. */
   record GetEnvironment() implements ProgramMessage {}
 
+  /** Asks the worker of a keeper for the {@link Environment} of a program that has ended. */
+  record GetKeptEnvironment(long program) implements ProgramMessage {}
+
   /** The environment variables and system properties that a program passes to its tasks. */
   record Environment(Map<String, String> variables, Map<String, String> properties)
       implements ProgramMessage {}

@@ -18,6 +18,7 @@ import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.health.HealthCheck;
 import io.cusinart.core.internal.names.NameHost;
 import io.cusinart.core.internal.spawned.ActorHost;
+import io.cusinart.core.internal.spawned.Keepers;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.ProtocolPolicy;
 import io.cusinart.core.operator.debug.ChildRecorders;
@@ -32,6 +33,8 @@ import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.protocol.context.ActorHeader;
+import io.cusinart.core.protocol.context.Keeper;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.submission.faults.FailureReporter;
@@ -41,6 +44,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -61,6 +65,7 @@ public final class WorkerSupport implements TaskScopes {
   private final FailureReporter failures;
   private final ProgramLifecycle programs;
   private final LeftoverMonitor leftovers;
+  private final Keepers keepers;
   private final ActorHost actors;
   private final NameHost names;
   private final HotspotCommands hotspots;
@@ -86,9 +91,12 @@ public final class WorkerSupport implements TaskScopes {
     CodeSettings settings = CodeSettings.from(kernel.config());
     this.worker = worker;
     this.failures = kernel.service(FailureReporter.class);
-    this.builds = new BuildLoader(worker, settings, classPath);
-    this.actors = new ActorHost(kernel.membership(), worker.codec(), kernel.maxHeapBytes(), this);
-    this.names = new NameHost(kernel, actors, worker.codec(), this::endProgram);
+    this.keepers = new Keepers(kernel, new Kept());
+    worker.shared().followKeepersWith(keepers::follow);
+    this.builds = new BuildLoader(worker, settings, classPath, keepers::keeps);
+    this.actors =
+        new ActorHost(kernel.membership(), worker.codec(), kernel.maxHeapBytes(), this, keepers);
+    this.names = new NameHost(kernel, actors, worker.codec(), keepers, worker.shared());
     this.programs = new ProgramLifecycle(kernel, this::endProgram);
     this.selector =
         new BuildSelector(
@@ -100,7 +108,6 @@ public final class WorkerSupport implements TaskScopes {
                 identities.orElse(_ -> Optional.empty()),
                 new AuditLog()),
             classPath);
-    selector.keepChoicesOf(names::holds);
     this.outputs = new OutputSenders(kernel);
     this.recorder =
         new TaskRecorder(
@@ -139,8 +146,15 @@ public final class WorkerSupport implements TaskScopes {
     Origin origin = task.originOrNone();
     long program = origin.programOf(task.key().task());
     TaskScope.Output output = origin.output() ? outputs.of(program) : null;
-    BuildChoice choice = selector.acquire(program, origin.build(), body);
+    Optional<Keeper> keeper = keeperOf(origin);
+    keeper.ifPresent(each -> keepers.follow(each, program));
+    BuildChoice choice = selector.acquire(program, origin.build(), keeper, body);
     return new TaskScope(choice.build(), choice.missingClassAdvice(), output);
+  }
+
+  /** A call runs in the program of the called actor, which the caller's keeper does not keep. */
+  private static Optional<Keeper> keeperOf(Origin origin) {
+    return ActorHeader.isCall(origin.headers()) ? Optional.empty() : Keeper.in(origin.headers());
   }
 
   @Override
@@ -148,7 +162,7 @@ public final class WorkerSupport implements TaskScopes {
     Origin origin = task.originOrNone();
     return origin.build() == 0
         ? ProgramEnvironment.EMPTY
-        : programs.environmentOf(origin.programOf(task.key().task()));
+        : programs.environmentOf(origin.programOf(task.key().task()), keeperOf(origin));
   }
 
   @Override
@@ -164,6 +178,11 @@ public final class WorkerSupport implements TaskScopes {
   }
 
   @Override
+  public boolean keeps(long program) {
+    return keepers.keeps(program);
+  }
+
+  @Override
   public void warnProgram(long program, String kind, String text) {
     programs.warn(program, kind, text);
   }
@@ -171,9 +190,11 @@ public final class WorkerSupport implements TaskScopes {
   private void endProgram(long program) {
     actors.endProgram(program);
     names.endProgram(program);
-    if (names.holds(program)) {
+    if (keepers.postponeEnd(program)) {
       return;
     }
+    actors.forgetAnswersOf(program);
+    programs.forget(program);
     builds.endProgram(program);
     worker.shared().endProgram(program);
     if (values.isUsedBy(program)) {
@@ -245,5 +266,24 @@ public final class WorkerSupport implements TaskScopes {
     CompletableFuture<Boolean> closed = runWithTimeout(values::close);
     builds.close();
     closed.join();
+  }
+
+  private final class Kept implements Keepers.Worker {
+    @Override
+    public void hold(UUID actor, Keeper keeper) {
+      actors.hold(actor, keeper);
+    }
+
+    @Override
+    public void endKeepers(Set<Keeper> ended) {
+      actors.endKeepers(ended);
+      names.endKeepers(ended);
+      worker.shared().endKeepers(ended);
+    }
+
+    @Override
+    public void endProgram(long program) {
+      WorkerSupport.this.endProgram(program);
+    }
   }
 }

@@ -44,7 +44,8 @@ public final class ContextHeaders {
 
   /** Returns the headers of the propagators, without those of the runtime. */
   public static Map<String, String> ofPropagators(Map<String, String> headers) {
-    Map<String, String> others = ActorHeader.removeAbove(inherited(headers));
+    Map<String, String> others =
+        Keeper.replaceIn(ActorHeader.removeAbove(inherited(headers)), null);
     return IsolationHeaders.removeFrom(
         StateHeader.removeFrom(AncestorKeys.removeFrom(TimedRun.removeFrom(others))));
   }
