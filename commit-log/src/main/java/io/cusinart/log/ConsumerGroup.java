@@ -129,7 +129,8 @@ public final class ConsumerGroup {
   /**
    * Returns a copy whose processor runs the records of each key one after another, in the order of
    * their offsets. A record that is repeated holds back the later ones of its key. Records with
-   * different keys, or with a null or empty one, still run concurrently. Tasks are not hedged.
+   * different keys still run concurrently. Those with a null or empty key count as one key. Tasks
+   * are not hedged.
    *
    * <p>Each record of a key takes a round trip to a worker, so a log with few keys is processed
    * more slowly. After a crash or a takeover, each key's records since the last commit run again in

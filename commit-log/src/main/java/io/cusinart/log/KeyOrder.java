@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The records that need an output, and which of them may start. In key order, that is the first of
- * each key that has none running, and all those without a key. Not thread-safe.
+ * each key that has none running. The records without a key share the empty one. Not thread-safe.
  */
 final class KeyOrder {
 
@@ -35,7 +35,7 @@ final class KeyOrder {
 
   private @Nullable ByteBuffer keyOf(CommitLogRecord record) {
     byte[] key = record.key();
-    return enabled && key != null && key.length > 0 ? ByteBuffer.wrap(key) : null;
+    return enabled ? ByteBuffer.wrap(key == null ? new byte[0] : key) : null;
   }
 
   private @Nullable Lane laneOf(CommitLogRecord record) {

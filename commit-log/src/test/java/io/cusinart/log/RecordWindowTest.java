@@ -52,12 +52,16 @@ final class RecordWindowTest {
   }
 
   @Test
-  void firstOpenRecordOfEachKeyRunsWithThoseThatHaveNone() {
+  void firstOpenRecordOfEachKeyRunsAndThoseWithoutAKeyShareOne() {
     add("a", "b", "a", "b", "b", "", "");
-    assertThat(start()).containsExactly(0L, 1L, 5L, 6L);
+    window.add(List.of(new CommitLogRecord(7, null, null, List.of(), 0)));
+    assertThat(start()).containsExactly(0L, 1L, 5L);
 
     finish(1);
-    assertThat(start()).containsExactly(3L);
+    finish(5);
+    assertThat(start()).containsExactly(3L, 6L);
+    finish(6);
+    assertThat(start()).containsExactly(7L);
   }
 
   @Test
@@ -110,7 +114,7 @@ final class RecordWindowTest {
 
   @Test
   void largeOutputsBehindASlowRecordStopOthersInsteadOfBeingDropped() {
-    window.add(LongStream.range(0, 100).mapToObj(i -> recordOf(i, "")).toList());
+    window.add(LongStream.range(0, 100).mapToObj(i -> recordOf(i, "key" + i)).toList());
     assertThat(start()).containsExactly(0L, 1L, 2L, 3L);
 
     LongStream.of(1, 2, 3).forEach(each -> window.finish(outputOf(each, LARGE)));
