@@ -118,9 +118,9 @@ final class RestartsIT {
     find(submit("--restarts 1", ""), "(.*--restarts needs 3 workers, but the cluster has 1.*)");
     startNodes("b", "c", "d", "e");
 
-    JavaProcess failing = submit("--restarts 3", " fail");
+    JavaProcess failing = submit("--restarts 1", " fail");
     assertThat(failing.awaitExit(TIMEOUT)).isEqualTo(7);
-    assertThat(failing.lines()).filteredOn(line -> line.startsWith("pid ")).hasSize(1);
+    assertThat(failing.lines()).anyMatch(line -> line.endsWith("as attempt 2"));
 
     JavaProcess following = submit("--restarts 3 --at " + addresses.get("b"), "");
     String name = nameOf(following);

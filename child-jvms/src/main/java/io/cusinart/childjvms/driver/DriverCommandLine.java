@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,7 +34,7 @@ record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
    * @param seeds the addresses of the workers that the driver asks to join
    * @param port the first of the driver's two ports; 0 for any free ones
    * @param optionsFile the file to create
-   * @param failureFile the file of {@link ClusterFailures}, if the program has a restart left
+   * @param restartLeft true if another attempt follows a failure
    * @throws RuntimeFailure.Invalid if a text cannot be passed to a process on this machine
    */
   ProcessBuilder create(
@@ -44,10 +43,12 @@ record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
       List<String> seeds,
       int port,
       Path optionsFile,
-      Optional<Path> failureFile)
+      boolean restartLeft)
       throws IOException {
     var fixed = new TreeMap<>(fixedProperties(seeds, port));
-    failureFile.ifPresent(file -> fixed.put(ClusterFailures.PROPERTY, file.toString()));
+    if (restartLeft) {
+      fixed.put(AttemptCleanup.PROPERTY, "true");
+    }
     var own = new TreeMap<>(launch.properties());
     own.keySet().removeAll(fixed.keySet());
     var arguments = new ArrayList<>(List.of("submit", "--local"));

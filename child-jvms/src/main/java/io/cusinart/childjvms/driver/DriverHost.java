@@ -252,7 +252,8 @@ final class DriverHost {
     }
     int port = choosePort();
     program.start(
-        commandLine.create(launch, jars, seeds, port, program.optionsFile(), program.failureFile()),
+        commandLine.create(
+            launch, jars, seeds, port, program.optionsFile(), program.status().hasRestartLeft()),
         port,
         lease);
     return new Started(Map.of());

@@ -14,9 +14,6 @@ import java.util.function.LongSupplier;
  */
 final class DriverLease {
 
-  /** The time without a renewal that counts as an outage, and for which its effects may last. */
-  static final long OUTAGE_MILLIS = 5_000;
-
   /** A smaller change of the end comes from the conversion between clocks, not from a renewal. */
   private static final long PRECISION_MILLIS = 250;
 
@@ -25,8 +22,6 @@ final class DriverLease {
   private final LongSupplier clock;
   private long endMillis = NEVER;
   private long sentEndMillis;
-  private long sentMillis = NEVER;
-  private long recoveredMillis = Long.MIN_VALUE;
   private boolean revoked;
 
   /** Uses the machine's clock, the only one that shows how long the machine was suspended. */
@@ -58,15 +53,6 @@ final class DriverLease {
     return revoked || endMillis <= clock.getAsLong();
   }
 
-  /** Tests if the driver gets no renewals, or has only just got one after a gap. */
-  synchronized boolean hasRecentOutage() {
-    return isOverdue() || clock.getAsLong() < recoveredMillis;
-  }
-
-  private boolean isOverdue() {
-    return sentMillis < clock.getAsLong() - OUTAGE_MILLIS;
-  }
-
   /**
    * Writes each new end to a driver until the lease is revoked. Needs a thread of its own, because
    * the pipe of a paused driver fills up.
@@ -87,11 +73,7 @@ final class DriverLease {
     while (!revoked && endMillis == sentEndMillis) {
       wait();
     }
-    if (isOverdue()) {
-      recoveredMillis = clock.getAsLong() + OUTAGE_MILLIS;
-    }
     sentEndMillis = endMillis;
-    sentMillis = endMillis == NEVER ? NEVER : clock.getAsLong();
     return revoked ? OptionalLong.empty() : OptionalLong.of(endMillis);
   }
 }

@@ -33,7 +33,6 @@ final class HostedProgram {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostedProgram.class);
   private static final String OPTIONS = "jvm-options";
-  private static final String CLUSTER_FAILURE = "cluster-failure";
   private static final String JARS = "jars";
   private static final String WORK = "work";
 
@@ -166,13 +165,12 @@ final class HostedProgram {
       var _ =
           stopRequested.completeOnTimeout(false, SIGNAL_DELAY.toSeconds(), TimeUnit.SECONDS).join();
     }
-    boolean clusterFailure = failureFile().filter(Files::exists).isPresent();
     DriverProcess exited;
     ProgramStatus last;
     Optional<Supplier<String>> cut;
     synchronized (this) {
       exited = Objects.requireNonNull(process);
-      last = stopped == null ? outcomeOf(exitStatus, clusterFailure) : stopped.apply(exitStatus);
+      last = stopped == null ? outcomeOf(exitStatus) : stopped.apply(exitStatus);
       lease.revoke();
       // A program that has succeeded before the signal reached it keeps all its files.
       cut = Optional.ofNullable(shortage).filter(_ -> exitStatus != 0);
@@ -231,17 +229,14 @@ final class HostedProgram {
     return known;
   }
 
-  private synchronized ProgramStatus outcomeOf(int exitStatus, boolean clusterFailure) {
+  private synchronized ProgramStatus outcomeOf(int exitStatus) {
     long nowMillis = clock.getAsLong();
     if (exitStatus != 0 && lease.isOver()) {
       return status.interrupted(ProgramStatus.CUT_OFF, nowMillis);
     }
-    boolean restarts = exitStatus != 0 && shortage == null && status.hasRestartLeft();
-    if (restarts && clusterFailure) {
-      return status.interrupted("main has failed because the cluster was unavailable", nowMillis);
-    }
-    return restarts && lease.hasRecentOutage()
-        ? status.interrupted("main has failed while its lease was not being renewed", nowMillis)
+    // Another attempt would have no room for its files either.
+    return exitStatus != 0 && shortage == null && status.hasRestartLeft()
+        ? status.interrupted("its JVM has exited with status " + exitStatus, nowMillis)
         : status.exited(exitStatus, nowMillis);
   }
 
@@ -264,7 +259,6 @@ final class HostedProgram {
   /** Deletes the files that only the process needs. */
   void deleteLaunchFiles() {
     TemporaryDirectory.delete(optionsFile());
-    TemporaryDirectory.delete(directory.resolve(CLUSTER_FAILURE));
     TemporaryDirectory.delete(directory.resolve(JARS));
     List<CodeFile> released;
     synchronized (this) {
@@ -374,7 +368,7 @@ final class HostedProgram {
       stop(_ -> before.lost("its worker was stopped", clock.getAsLong()), grace);
     } else {
       // An attempt that has succeeded before the signal reached it must not be repeated.
-      stop(exit -> exit == 0 ? outcomeOf(exit, false) : before.moved(clock.getAsLong()), grace);
+      stop(exit -> exit == 0 ? outcomeOf(exit) : before.moved(clock.getAsLong()), grace);
     }
   }
 
@@ -406,11 +400,6 @@ final class HostedProgram {
   /** Returns the path of the file with the JVM options that must not be on the command line. */
   Path optionsFile() {
     return directory.resolve(OPTIONS);
-  }
-
-  /** Returns the path of the file of {@link ClusterFailures}, if a restart is left. */
-  Optional<Path> failureFile() {
-    return Optional.of(directory.resolve(CLUSTER_FAILURE)).filter(_ -> status().hasRestartLeft());
   }
 
   Path directory() {

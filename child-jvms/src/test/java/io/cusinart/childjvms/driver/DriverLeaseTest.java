@@ -1,6 +1,5 @@
 package io.cusinart.childjvms.driver;
 
-import static io.cusinart.childjvms.driver.DriverLease.OUTAGE_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -27,19 +26,6 @@ final class DriverLeaseTest {
     lease.renew(40_000);
     assertThat(lease.isOver()).isTrue();
     assertThat(lease.takeEnd()).isEmpty();
-  }
-
-  @Test
-  void aGapInTheRenewalsCountsAsAnOutageUntilShortlyAfterItsEnd() throws InterruptedException {
-    renewAt(0);
-    renewAt(OUTAGE_MILLIS);
-    assertThat(lease.hasRecentOutage()).isFalse();
-    nowMillis.set(3 * OUTAGE_MILLIS);
-    assertThat(lease.hasRecentOutage()).isTrue();
-    renewAt(3 * OUTAGE_MILLIS);
-    assertThat(lease.hasRecentOutage()).isTrue();
-    renewAt(4 * OUTAGE_MILLIS);
-    assertThat(lease.hasRecentOutage()).isFalse();
   }
 
   @Test

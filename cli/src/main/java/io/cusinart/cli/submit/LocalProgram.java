@@ -1,7 +1,7 @@
 package io.cusinart.cli.submit;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.childjvms.driver.ClusterFailures;
+import io.cusinart.childjvms.driver.AttemptCleanup;
 import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ProgramFailure;
 import io.cusinart.cli.terminal.ExitStatus;
@@ -137,7 +137,7 @@ record LocalProgram(MainMethod main, List<Path> classPath, ClassLoader loader) {
   }
 
   private int invoke(List<String> arguments, PrintWriter err) {
-    var clusterFailures = new ClusterFailures();
+    var cleanup = new AttemptCleanup();
     try {
       main.invoke(arguments);
       return ExitStatus.DONE;
@@ -146,7 +146,7 @@ record LocalProgram(MainMethod main, List<Path> classPath, ClassLoader loader) {
       if (thrown instanceof CancellationException && isShuttingDown()) {
         return ExitStatus.FAILED;
       }
-      clusterFailures.onUncaught(thrown);
+      cleanup.onUncaught();
       Thread thread = Thread.currentThread();
       // Without a handler of the program, that of a thread is its group.
       if (thread.getUncaughtExceptionHandler() instanceof ThreadGroup

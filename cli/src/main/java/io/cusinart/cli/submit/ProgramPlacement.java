@@ -30,7 +30,7 @@ final class ProgramPlacement {
       names = "--restarts",
       paramLabel = "N",
       description =
-          "Runs main on a worker, and starts it again on another one if its worker is lost, up to N times. Needs three workers.")
+          "Runs main on a worker, and starts it again if it fails or its worker is lost, up to N times. Needs three workers.")
   private int restarts;
 
   /**

@@ -76,16 +76,18 @@ final class DriverHostTest {
           }
           IO.println("stored");
         }
-        if (List.of("parent", "unavailable").contains(args[0])) {
+        if (List.of("parent", "throw").contains(args[0])) {
           int cat = new ProcessBuilder("cat").inheritIO().start().waitFor();
           IO.println("input " + System.in.read() + new FileInputStream("/dev/stdin").read() + cat);
           IO.println("child " + new ProcessBuilder("sleep", "120").start().pid() + ".");
         }
-        if (args[0].equals("unavailable")) {
-          throw (Exception) Class.forName("io.cusinart.api.RuntimeFailure$NoAvailableNodes")
-              .getConstructor(String.class).newInstance("none");
+        if (args[0].equals("throw")) {
+          throw new IllegalStateException("a bug");
         }
-        if (List.of("wait", "flood", "properties", "parent").contains(args[0])) new CountDownLatch(1).await();
+        if (args[0].equals("killed")) {
+          new ProcessBuilder("sh", "-c", "kill -9 " + ProcessHandle.current().pid()).start();
+        }
+        if (List.of("killed", "wait", "flood", "properties", "parent").contains(args[0])) new CountDownLatch(1).await();
         System.exit(7);
       }
       """;
@@ -246,9 +248,9 @@ final class DriverHostTest {
   }
 
   @Test
-  void aFailureOfTheClusterUsesARestartAndEndsTheChildren() throws Exception {
+  void anExceptionUsesARestartAndEndsTheChildren() throws Exception {
     DriverHost host = openLarge();
-    startAttempt(host, "unavailable", 1, new DriverLease());
+    startAttempt(host, "throw", 1, new DriverLease());
 
     ProgramStatus last = host.find(NAME).whenEnded().get();
     assertThat(last.state()).isEqualTo("restarting");
@@ -258,12 +260,10 @@ final class DriverHostTest {
 
   @ParameterizedTest
   @CsvSource({"1, restarting, -1", "0, failed, 7"})
-  void aFailureDuringAnOutageUsesARestartIfOneIsLeft(int restarts, String state, int exitStatus)
+  void anExitStatusOfAFailureUsesARestartIfOneIsLeft(int restarts, String state, int exitStatus)
       throws Exception {
     DriverHost host = openLarge();
-    var lease = new DriverLease(() -> nowMillis.addAndGet(2 * DriverLease.OUTAGE_MILLIS));
-    lease.renew(Long.MAX_VALUE / 2);
-    startAttempt(host, "fail", restarts, lease);
+    startAttempt(host, "fail", restarts, new DriverLease());
 
     assertThat(host.find(NAME).whenEnded().get())
         .extracting(ProgramStatus::state, ProgramStatus::exitStatus)
@@ -271,9 +271,19 @@ final class DriverHostTest {
   }
 
   @Test
+  void aKilledJvmUsesARestart() throws Exception {
+    DriverHost host = openLarge();
+    startAttempt(host, "killed", 1, new DriverLease());
+
+    assertThat(host.find(NAME).whenEnded().get())
+        .extracting(ProgramStatus::state, ProgramStatus::detail)
+        .containsExactly("restarting", "its JVM has exited with status 137");
+  }
+
+  @Test
   void aHeldLaunchIsPrivateAndKeepsItsUploadsUntilItIsNotNeeded() throws Exception {
     DriverHost first = openLarge();
-    startAttempt(first, "fail", 1, new DriverLease());
+    startAttempt(first, "fail", 0, new DriverLease());
     assertThat(first.find(NAME).whenEnded().get().state()).isEqualTo("failed");
     Path launch = directory.resolve("launches/App-1@ada.json");
     assertThat(Files.getPosixFilePermissions(launch))
