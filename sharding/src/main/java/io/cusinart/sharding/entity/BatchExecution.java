@@ -150,7 +150,7 @@ final class BatchExecution<S extends Entity<S, C, R>, C, R> {
             ? runNext(loaded.state(), false)
             : runOnCopies(loaded.state());
     if (change != null) {
-      changedState = definition.encode(key, change, loaded.unknown());
+      changedState = definition.encode(key, change, loaded, encoded);
     }
   }
 

@@ -17,7 +17,8 @@ public interface Due {
    * command fails and nothing is saved.
    *
    * <p>If this method is added or edited, existing entities get their new times with their next
-   * save. A save by a version that does not implement this interface drops the time.
+   * save. A version that does not implement this interface keeps the stored time, unless it saves a
+   * state of another class.
    */
   Optional<Instant> dueAt();
 }

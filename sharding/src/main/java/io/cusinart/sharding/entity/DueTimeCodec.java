@@ -34,12 +34,18 @@ final class DueTimeCodec {
 
   /** Returns the encoding of a state with its due time, if it has one. */
   static byte[] append(String key, Object state, byte[] encoded) {
-    Optional<Instant> time = dueTimeOf(key, state);
-    if (time.isEmpty()) {
-      return encoded;
-    }
+    return dueTimeOf(key, state).map(time -> append(toMillis(time), encoded)).orElse(encoded);
+  }
+
+  /** Returns the encoding of a state with the due time of a stored one, if that has one. */
+  static byte[] keep(byte[] stored, byte[] encoded) {
+    OptionalLong millis = read(stored);
+    return millis.isPresent() ? append(millis.getAsLong(), encoded) : encoded;
+  }
+
+  private static byte[] append(long millis, byte[] encoded) {
     var bytes = Unpooled.buffer().writeBytes(encoded);
-    new ProtobufWriter(bytes).fixed(FIELD, toMillis(time.get()) + 1);
+    new ProtobufWriter(bytes).fixed(FIELD, millis + 1);
     return ByteBufUtil.getBytes(bytes);
   }
 

@@ -187,7 +187,7 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
   Outcome<R> execute(String key, C command, State stored) {
     Loaded<S> loaded = load(key, stored.data());
     Next<S, R> next = run(idOf(key), loaded.state(), command);
-    byte[] encoded = encode(key, next, loaded.unknown());
+    byte[] encoded = encode(key, next, loaded, stored.data());
     return new Outcome<>(key, stored.version(), encoded, next.deletes(), next.reply());
   }
 
@@ -198,12 +198,21 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
         : states.decode(key, stored);
   }
 
-  /** Encodes the state that a command saves; empty if it saves none. */
-  byte[] encode(String key, Next<S, R> next, UnknownComponents unknown) {
+  /**
+   * Encodes the state that a command saves; empty if it saves none.
+   *
+   * @param stored the bytes from which the previous state was loaded
+   */
+  byte[] encode(String key, Next<S, R> next, Loaded<S> loaded, byte[] stored) {
     S state = next.state();
-    return state == null
-        ? new byte[0]
-        : DueTimeCodec.append(key, state, states.encode(key, state, unknown));
+    if (state == null) {
+      return new byte[0];
+    }
+    byte[] encoded = states.encode(key, state, loaded.unknown());
+    // Another version of this class may have set a time. That of another variant ends with it.
+    return !(state instanceof Due) && state.getClass() == loaded.state().getClass()
+        ? DueTimeCodec.keep(stored, encoded)
+        : DueTimeCodec.append(key, state, encoded);
   }
 
   /** Encodes the reply to a command with an idempotency key. */

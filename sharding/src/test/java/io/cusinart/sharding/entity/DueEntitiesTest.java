@@ -2,6 +2,7 @@ package io.cusinart.sharding.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.Registration;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +50,31 @@ final class DueEntitiesTest {
       };
     }
   }
+
+  /** The version of {@link Alarm} before it had a timer. */
+  record EarlyAlarm(List<String> times) implements Entity<EarlyAlarm, String, String> {
+    @Override
+    public Next<EarlyAlarm, String> on(String time) {
+      return save(this, time);
+    }
+  }
+
+  /** Its command is the name of the next variant. */
+  sealed interface Parcel extends Entity<Parcel, String, String> {
+    @Override
+    default Next<Parcel, String> on(String variant) {
+      return save(variant.equals("Shipped") ? new Shipped() : new Delivered(), variant);
+    }
+  }
+
+  record Shipped() implements Parcel, Due {
+    @Override
+    public Optional<Instant> dueAt() {
+      return Optional.of(Instant.EPOCH);
+    }
+  }
+
+  record Delivered() implements Parcel {}
 
   private static final EntitySettings SETTINGS =
       EntitySettings.DEFAULT.withShards(
@@ -127,6 +154,36 @@ final class DueEntitiesTest {
     assertThatThrownBy(() -> set("a", "noon")).hasMessageContaining("noon");
     assertThatThrownBy(() -> plain.runWhenDue(_ -> {})).hasMessageContaining("implement Due");
     assertThat(due()).containsExactly(new DueEntity("a", Instant.EPOCH, 1));
+  }
+
+  @Test
+  void classThatKnowsNoTimerKeepsTheStoredOne() {
+    set("a", Instant.EPOCH);
+    var early =
+        Entities.open(cluster.addClient().services(), SETTINGS)
+            .stored("alarm", new EarlyAlarm(List.of()));
+
+    cluster.await(early.ask("a", "alone"));
+    Stream.of("a", "a", "a", "new")
+        .map(id -> early.ask(id, "in a batch"))
+        .toList()
+        .forEach(cluster::await);
+
+    assertThat(due())
+        .map(DueEntity::id, DueEntity::time)
+        .containsExactly(tuple("a", Instant.EPOCH));
+    set("a", "");
+    assertThat(due()).isEmpty();
+  }
+
+  @Test
+  void changeToAVariantWithoutATimerClearsIt() {
+    var parcels = Entities.open(cluster.node(1).services()).stored("parcel", new Delivered());
+
+    cluster.await(parcels.ask("a", "Shipped"));
+    assertThat(cluster.await(parcels.due(null, 10))).hasSize(1);
+    cluster.await(parcels.ask("a", "Delivered"));
+    assertThat(cluster.await(parcels.due(null, 10))).isEmpty();
   }
 
   @Test
