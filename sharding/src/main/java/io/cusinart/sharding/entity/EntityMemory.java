@@ -7,7 +7,6 @@ import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.sharding.HashSpace;
-import io.cusinart.sharding.entity.StoreOperation.Refusal;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -40,13 +39,16 @@ final class EntityMemory {
    */
   private static final long MAX_AGE_NANOS = Duration.ofSeconds(2).toNanos();
 
-  private record Reading(long bytes, long nanos) {}
+  /** The memory that a shard uses, and the part of it that idempotency keys take. */
+  record Usage(long bytes, long keyBytes) {}
+
+  private record Reading<T>(T value, long nanos) {}
 
   private final KernelServices node;
   private final NodeMemory budget;
   private volatile EntitySettings settings;
-  private @Nullable Reading share;
-  private @Nullable Reading fullest;
+  private @Nullable Reading<Long> share;
+  private @Nullable Reading<Usage> fullest;
 
   EntityMemory(KernelServices node, EntitySettings settings) {
     this.node = node;
@@ -61,65 +63,63 @@ final class EntityMemory {
     share = null;
   }
 
-  /** Returns the refusal of a command that would take a shard beyond its share. */
-  synchronized Optional<Refusal> check(String key, long usedBytes, long growthBytes) {
-    if (usedBytes + growthBytes <= shareBytes()) {
-      report(usedBytes + growthBytes);
+  /** Returns the reason if a command would take a shard beyond its share. */
+  synchronized Optional<String> check(String key, Usage used, long growthBytes) {
+    if (used.bytes() + growthBytes <= shareBytes()) {
+      report(new Usage(used.bytes() + growthBytes, used.keyBytes()));
       return Optional.empty();
     }
     String subject = key.isEmpty() ? "the restored entities" : "[" + key + "]";
     return Optional.of(
-        new Refusal(
-            String.format(
-                Locale.ROOT,
-                "no memory for %,d more bytes of %s: %s",
-                growthBytes,
-                subject,
-                describe(usedBytes)),
-            false));
+        String.format(
+            Locale.ROOT,
+            "no memory for %,d more bytes of %s: %s",
+            growthBytes,
+            subject,
+            describe(used)));
   }
 
   /** Notes the size of a shard that this node leads, and logs the start of a shortage. */
-  synchronized void report(long usedBytes) {
-    if (usedBytes < shareBytes() * WARNING_FRACTION) {
+  synchronized void report(Usage used) {
+    if (used.bytes() < shareBytes() * WARNING_FRACTION) {
       return;
     }
-    Optional<Long> known = recent(fullest);
+    Optional<Long> known = recent(fullest).map(Usage::bytes);
     if (fullest == null) {
-      LOG.warn("Stored entities are near their memory limit: {}", describe(usedBytes));
+      LOG.warn("Stored entities are near their memory limit: {}", describe(used));
     }
-    if (usedBytes >= known.orElse(0L)) {
-      fullest = new Reading(usedBytes, node.scheduler().nanoTime());
+    if (used.bytes() >= known.orElse(0L)) {
+      fullest = new Reading<>(used, node.scheduler().nanoTime());
     }
   }
 
   /** Returns a warning while a shard that this node leads is nearly full. */
   synchronized Optional<HealthIssue> issue() {
-    Optional<Long> usedBytes = recent(fullest);
-    if (usedBytes.isEmpty()) {
+    Optional<Usage> used = recent(fullest);
+    if (used.isEmpty()) {
       fullest = null;
     }
-    return usedBytes.map(bytes -> HealthIssue.warns("entity-memory", describe(bytes)));
+    return used.map(each -> HealthIssue.warns("entity-memory", describe(each)));
   }
 
-  private String describe(long usedBytes) {
+  private String describe(Usage used) {
     Allowance allowance = budget.allowanceOf(SERVICE);
-    if (allowance.shardBytes() < ownShareBytes()) {
-      return String.format(
-          Locale.ROOT,
-          "a shard of stored entities uses %,d of its %,d KiB: %s",
-          usedBytes >> 10,
-          allowance.shardBytes() >> 10,
-          allowance.describe());
-    }
+    String remedy =
+        "%s, or raise %s on all workers"
+            .formatted(
+                used.keyBytes() > used.bytes() / 2
+                    ? "wait for the keys to expire, shorten EntitySettings.keyRetention"
+                    : "delete entities",
+                settings.maxMemoryBytes() > 0
+                    ? "EntitySettings.maxMemoryBytes"
+                    : "the heap (`up --heap` or -Xmx)");
     return String.format(
         Locale.ROOT,
-        "a shard of stored entities uses %,d of its %,d KiB, and cannot grow beyond that; delete entities, or raise %s on all workers",
-        usedBytes >> 10,
+        "a shard of stored entities uses %,d of its %,d KiB, of which idempotency keys take %,d KiB; %s",
+        used.bytes() >> 10,
         shareBytes() >> 10,
-        settings.maxMemoryBytes() > 0
-            ? "EntitySettings.maxMemoryBytes"
-            : "the heap (`up --heap` or -Xmx)");
+        used.keyBytes() >> 10,
+        allowance.shardBytes() < ownShareBytes() ? allowance.describe() : remedy);
   }
 
   private long shareBytes() {
@@ -135,7 +135,7 @@ final class EntityMemory {
           int shardsPerWorker =
               Math.ceilDiv(space.shards() * Math.min(space.replicas(), workers), workers);
           long bytes = limitBytes() / shardsPerWorker;
-          share = new Reading(bytes, node.scheduler().nanoTime());
+          share = new Reading<>(bytes, node.scheduler().nanoTime());
           return bytes;
         });
   }
@@ -151,9 +151,9 @@ final class EntityMemory {
     return heap / HEAP_DIVISOR;
   }
 
-  private Optional<Long> recent(@Nullable Reading reading) {
+  private <T> Optional<T> recent(@Nullable Reading<T> reading) {
     return Optional.ofNullable(reading)
         .filter(each -> node.scheduler().nanoTime() - each.nanos() < MAX_AGE_NANOS)
-        .map(Reading::bytes);
+        .map(Reading::value);
   }
 }

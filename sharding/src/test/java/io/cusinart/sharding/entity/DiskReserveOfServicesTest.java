@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.ResultStore;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.services.PluginOptions;
@@ -69,7 +70,9 @@ final class DiskReserveOfServicesTest {
       EntityType<Command, String> registers = registersOf(node);
       assertThat(registers.ask("a", new Read()).join()).isEqualTo("one");
       assertThatThrownBy(registers.ask("a", new Write("two"))::join).hasMessageContaining(FULL);
-      assertThatThrownBy(registers.ask("b", new Write("new"))::join).hasMessageContaining(FULL);
+      assertThatThrownBy(registers.ask("b", new Write("new"))::join)
+          .hasCauseInstanceOf(RuntimeFailure.Unavailable.class)
+          .hasMessageContaining(FULL);
       assertThat(registers.ask("a", new Write("1")).join()).isEqualTo("done");
       assertThat(registers.delete("a").join()).isTrue();
 

@@ -171,7 +171,8 @@ final class EntityBatchesTest {
 
     assertThat(cluster.await(replies.getFirst())).containsExactly(0);
     assertThatThrownBy(() -> cluster.await(replies.getLast()))
-        .hasCauseInstanceOf(RuntimeFailure.Invalid.class);
+        .hasCauseInstanceOf(RuntimeFailure.Unavailable.class)
+        .hasMessageContaining("idempotency keys take");
     assertThat(cluster.await(read)).isEmpty();
   }
 

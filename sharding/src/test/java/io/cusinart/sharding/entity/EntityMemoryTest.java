@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.node.memory.NodeMemory;
 import io.cusinart.core.services.Registration;
+import io.cusinart.sharding.entity.EntityMemory.Usage;
 import io.cusinart.testkit.services.SimulatedCluster;
 import java.time.Duration;
 import java.util.Collections;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 final class EntityMemoryTest {
 
   private static final long MIB = 1 << 20;
+  private static final Usage EMPTY = new Usage(0, 0);
 
   @Test
   void entitiesTakeOnlyWhatOtherServicesLeave() {
@@ -25,13 +27,25 @@ final class EntityMemoryTest {
     var _ = budget.track("entities", () -> Collections.nCopies(12, 0L));
     Registration store = budget.track("kvs", () -> List.of(98 * MIB));
 
-    assertThat(memory.check("page/a", 0, MIB)).isEmpty();
+    assertThat(memory.check("page/a", EMPTY, MIB)).isEmpty();
     assertThat(memory.issue()).isPresent();
-    assertThat(memory.check("page/a", 0, 2 * MIB).orElseThrow().toString())
+    assertThat(memory.check("page/a", EMPTY, 2 * MIB).orElseThrow())
         .contains("the memory budget of node node-1 leaves");
 
     store.close();
     cluster.advance(Duration.ofSeconds(1));
-    assertThat(memory.check("page/a", 0, 2 * MIB)).isEmpty();
+    assertThat(memory.check("page/a", EMPTY, 2 * MIB)).isEmpty();
+  }
+
+  @Test
+  void refusalNamesTheDataThatHasFilledTheShard() {
+    var node = new SimulatedCluster(1, 1).node(1).services();
+    var memory = new EntityMemory(node, EntitySettings.DEFAULT.withMaxMemoryBytes(12 * MIB));
+
+    assertThat(memory.check("page/a", new Usage(MIB, 1_024), 1).orElseThrow())
+        .contains("1,024 of its 1,024 KiB, of which idempotency keys take 1 KiB; delete entities");
+    assertThat(memory.check("page/a", new Usage(MIB, MIB - 1_024), 1).orElseThrow())
+        .contains("idempotency keys take 1,023 KiB", "keyRetention")
+        .doesNotContain("delete");
   }
 }
