@@ -1,5 +1,6 @@
 package io.cusinart.sharding;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -26,6 +27,18 @@ public interface PassiveStateMachine extends ReplicatedStateMachine {
    * Starts to answer a query from the current state, in place of {@link #query}. Must not block.
    */
   CompletionStage<byte[]> queryAsync(byte[] query, long timeMillis);
+
+  /**
+   * Returns the commands that pass on what this leader keeps only in memory. Called before each
+   * attempt at a planned change of leader, such as for balance or a drain. All replicas apply the
+   * commands before the successor serves a request. This leader goes on if the attempt fails, and
+   * answers queries meanwhile. Must not block.
+   *
+   * @param timeMillis the time of the group, as for {@link #apply}
+   */
+  default List<byte[]> handOver(long timeMillis) {
+    return List.of();
+  }
 
   /** The way into the log for the update of one request. */
   @FunctionalInterface

@@ -14,12 +14,12 @@ import java.util.SequencedMap;
 
 /**
  * Decides on a shard's leader which caller runs the task of a due entity, and when. Leases only
- * avoid duplicate work, so they are not replicated: a new leader learns them from their renewals.
- * Not thread-safe.
+ * avoid duplicate work, so they are not replicated: a new leader learns them from a {@link
+ * LeaseHandover}, or else from their renewals. Not thread-safe.
  */
 final class DueLeases {
 
-  private static final long LEASE_MILLIS = 15_000;
+  static final long LEASE_MILLIS = 15_000;
 
   /**
    * Its first delay also follows a success, so that an entity that stays due causes no hot loop.
@@ -65,6 +65,33 @@ final class DueLeases {
       }
     }
     return new Leased(grant(request, lease, nowMillis), warnings);
+  }
+
+  /** Returns the current leases as renewals, one for each caller. */
+  List<LeaseDue> renewals(long nowMillis) {
+    record Caller(String type, long holder) {}
+    var ids = new LinkedHashMap<Caller, List<String>>();
+    leases.forEach((key, lease) -> {
+      if (lease.expiryMillis() > nowMillis) {
+        var caller = new Caller(EntityDefinition.typeOf(key), lease.holder());
+        ids.computeIfAbsent(caller, _ -> new ArrayList<>()).add(EntityDefinition.idOf(key));
+      }
+    });
+    return ids.entrySet().stream()
+        .map(each ->
+            new LeaseDue(
+                each.getKey().type(), each.getKey().holder(), List.of(), each.getValue(), 0))
+        .toList();
+  }
+
+  /**
+   * Takes over the leases of another leader, in place of those from an earlier term of this one.
+   */
+  void adopt(LeaseDue renewal, long nowMillis) {
+    var lease = new Lease(renewal.holder(), nowMillis + LEASE_MILLIS);
+    renewal
+        .running()
+        .forEach(id -> leases.putLast(EntityDefinition.keyOf(renewal.type(), id), lease));
   }
 
   private List<DueEntity> grant(LeaseDue request, Lease lease, long nowMillis) {

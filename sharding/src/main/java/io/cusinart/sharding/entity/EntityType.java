@@ -89,7 +89,7 @@ public interface EntityType<C, R> {
    * not wait for them.
    *
    * <p>All callers for one type share the work. An entity has one task at a time, except after a
-   * timeout, a lost connection or a change of its shard's leader. A task that throws, leaves its
+   * timeout, a lost connection or the failure of its shard's leader. A task that throws, leaves its
    * entity unchanged, or is interrupted after one minute is reported, and retried with a backoff.
    *
    * <p>The number of concurrent tasks grows until more of them finish no more per second. If they

@@ -162,6 +162,15 @@ final class LeaderRequests {
         && !disk.isSlowLikeOthers()
         && transfers.tryStart(member, urgent, clock.nowMillis())) {
       successor = member;
+      logHandover(clock.nowMillis());
+    }
+  }
+
+  private void logHandover(long now) {
+    PassiveStateMachine passive = machine.passive();
+    for (byte[] data : passive == null ? List.<byte[]>of() : passive.handOver(now)) {
+      var command = new Command(CommandBatch.NO_SESSION, 0, 0, data);
+      var _ = raft.propose(new CommandBatch(now, List.of(command)).encode());
     }
   }
 
