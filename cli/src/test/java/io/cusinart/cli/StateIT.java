@@ -76,7 +76,8 @@ final class StateIT extends CommandFixture {
       Awaitility.await("the count is back")
           .atMost(TIMEOUT)
           .untilAsserted(() -> expectOutput("3", "get", "visits"));
-      expectError("nothing is called [motto]", "get", "motto");
+      expectOutput("\"carpe diem\"", "get", "motto");
+      expectError("nothing is called [address]", "get", "address");
     }
   }
 }
