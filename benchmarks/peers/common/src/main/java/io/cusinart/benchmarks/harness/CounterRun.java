@@ -51,7 +51,8 @@ final class CounterRun {
 
   private void skipPuts() {
     List.of(Metric.PUT_1, Metric.PUT_16, Metric.PUT_64)
-        .forEach(each -> results.missing(each, DriverMessage.NONE, "only its counters are measured"));
+        .forEach(
+            each -> results.missing(each, DriverMessage.NONE, "only its counters are measured"));
   }
 
   private void measurePuts(BiConsumer<String, String> put) {

@@ -12,8 +12,7 @@ import java.util.stream.IntStream;
 final class StateClientRun {
 
   private static final int WARM_UP_PASSES = 2;
-  static final List<String> KEYS =
-      IntStream.range(0, 1_000).mapToObj(i -> "key-" + i).toList();
+  static final List<String> KEYS = IntStream.range(0, 1_000).mapToObj(i -> "key-" + i).toList();
 
   private final CounterPeer.Client client;
   private final Duration length;
