@@ -165,7 +165,7 @@ final class EntityLifecycleTest {
     assertThat(burst).map(cluster::await).containsOnlyOnce(true);
     for (CharSequence command : List.of(text, CharBuffer.wrap(text))) {
       assertThatThrownBy(() -> ask("{a}0", command))
-          .hasCauseInstanceOf(RuntimeFailure.Invalid.class)
+          .hasCauseInstanceOf(RuntimeFailure.Unavailable.class)
           .hasMessageContainingAll("[note/{a}0]", "1,024 KiB");
     }
     assertThat(ask("{a}0", "")).isEqualTo(text);
