@@ -188,6 +188,27 @@ final class OtherAccountsIT {
     assertThat(run(OWNER, 0, status)).contains("1 of 1 workers");
   }
 
+  /** Returns the start of a command that runs in a user namespace, under this ID there. */
+  private static String inNamespaceAs(int user) {
+    return "exec unshare -U --map-user=%s --map-group=%s cusinart ".formatted(user, user);
+  }
+
+  @Test
+  void overflowIdOfAUserNamespaceAdmitsNobody() throws IOException {
+    write("cluster.toml", "node.allowed-accounts = [\"65534\"]\n");
+    assertThat(run(OWNER, 2, inNamespaceAs(0) + "node --config cluster.toml"))
+        .contains("every account that it does not map");
+
+    String address =
+        installation
+            .shell(OWNER, inNamespaceAs(65_534) + "node --port 0")
+            .awaitOutput("is up at (127[.\\d]+:\\d+)")
+            .group(1);
+
+    assertThat(run(STRANGER, 1, "cusinart status --at " + address))
+        .contains("overflow ID", "node.allowed-accounts");
+  }
+
   @Test
   void clusterInsideAProgramRefusesOtherAccounts() throws IOException {
     String address =

@@ -76,7 +76,7 @@ final class LineServer {
   private void serve(LineConnection client, Socket accepted) {
     try {
       Optional<String> refusal =
-          AllowedAccounts.appliesTo(address()) ? accounts.refusalOf(accepted) : Optional.empty();
+          accounts.appliesTo(address()) ? accounts.refusalOf(accepted) : Optional.empty();
       if (refusal.isPresent()) {
         client.send("ERROR " + refusal.get());
       } else if (!socket.isClosed()) {

@@ -21,7 +21,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The handler of a listening Netty channel that passes on only the connections of {@link
@@ -63,7 +62,7 @@ public final class AccountGuard extends ChannelInboundHandlerAdapter {
   @Override
   public void channelActive(ChannelHandlerContext context) {
     context.fireChannelActive();
-    if (AllowedAccounts.appliesTo(context.channel().localAddress())) {
+    if (accounts.appliesTo(context.channel().localAddress())) {
       MaxMessagesRecvByteBufAllocator reads = context.channel().config().getRecvByteBufAllocator();
       reads.maxMessagesPerRead(MAX_BATCH);
     } else {
@@ -88,14 +87,13 @@ public final class AccountGuard extends ChannelInboundHandlerAdapter {
 
   /** Runs on the reader's thread. */
   private void check(ChannelHandlerContext context, List<Channel> batch) {
-    var owners = new HashMap<Ends, Long>();
+    var owners = new HashMap<Ends, Account>();
     var allowed = new ArrayList<Channel>();
     try {
       Set<Ends> clients = batch.stream().map(AccountGuard::clientOf).collect(Collectors.toSet());
       owners.putAll(accounts.ownersOf(clients));
       for (Channel each : batch) {
-        Long userId = owners.get(clientOf(each));
-        if (userId != null && accounts.allows(userId)) {
+        if (accounts.allows(AllowedAccounts.accountIn(owners, clientOf(each)))) {
           allowed.add(each);
         }
       }
@@ -117,14 +115,15 @@ public final class AccountGuard extends ChannelInboundHandlerAdapter {
       ChannelHandlerContext context,
       List<Channel> batch,
       List<Channel> allowed,
-      Map<Ends, Long> owners) {
+      Map<Ends, Account> owners) {
     Channel port = context.channel();
     port.config().setAutoRead(true);
     for (Channel each : batch) {
       if (port.isOpen() && allowed.contains(each)) {
         context.fireChannelRead(each);
       } else if (port.isOpen() && refused < MAX_REFUSED) {
-        each.pipeline().addLast(new Refusal(owners.get(clientOf(each)), port.localAddress()));
+        Account account = AllowedAccounts.accountIn(owners, clientOf(each));
+        each.pipeline().addLast(new Refusal(account, port.localAddress()));
         var _ = port.eventLoop().register(each);
         refused++;
       } else {
@@ -144,12 +143,12 @@ public final class AccountGuard extends ChannelInboundHandlerAdapter {
    * the port is open is not logged.
    */
   private final class Refusal extends SimpleChannelInboundHandler<ByteBuf> {
-    private final @Nullable Long userId;
+    private final Account account;
     private final SocketAddress listening;
     private boolean hasAnswered;
 
-    Refusal(@Nullable Long userId, SocketAddress listening) {
-      this.userId = userId;
+    Refusal(Account account, SocketAddress listening) {
+      this.account = account;
       this.listening = listening;
     }
 
@@ -171,14 +170,11 @@ public final class AccountGuard extends ChannelInboundHandlerAdapter {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf request) {
-      if (userId == null) {
-        accounts.logUnknown(listening);
-        var _ = context.close();
-      } else if (!hasAnswered) {
+      if (!hasAnswered) {
         hasAnswered = true;
         // Closing the socket while it has unread input would reset it, and lose the reply.
         context
-            .writeAndFlush(reply.encode(request, accounts.refuse(userId, listening)))
+            .writeAndFlush(reply.encode(request, accounts.refuse(account, listening)))
             .addListener(_ -> {
               var _ = ((DuplexChannel) context.channel()).shutdownOutput();
             });

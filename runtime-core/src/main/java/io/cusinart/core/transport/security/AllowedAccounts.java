@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * process, root, and those of {@code cusinart.node.allowed-accounts}. Thread-safe.
  *
  * <p>The kernel tells which account owns the other end of a loopback connection, so a client sends
- * no credentials. Only Linux does so; other systems admit every account.
+ * no credentials. Only Linux does so; other systems admit every account. A client whose {@link
+ * Account} is unknown is refused, unless the setting admits everybody.
  */
 public final class AllowedAccounts {
 
@@ -35,36 +36,50 @@ public final class AllowedAccounts {
 
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.LOGGER);
   private static final long ROOT = 0;
+  private static final String EVERYBODY = "*";
 
+  private final boolean isChecked;
   private final List<UserPrincipal> others;
   private final long own = SocketTable.isAvailable() ? SocketTable.ownUserId() : ROOT;
   private final AuditLog audit = new AuditLog();
-  private final AtomicBoolean hasLoggedUnknown = new AtomicBoolean();
+  private final Set<Account.Unknown> logged = ConcurrentHashMap.newKeySet();
 
-  private AllowedAccounts(List<UserPrincipal> others) {
+  private AllowedAccounts(boolean admitsEverybody, List<UserPrincipal> others) {
+    this.isChecked = !admitsEverybody && SocketTable.isAvailable();
     this.others = others;
   }
 
   /** Returns only the account of this process, and root. */
   public static AllowedAccounts own() {
-    return new AllowedAccounts(List.of());
+    return new AllowedAccounts(false, List.of());
   }
 
   /**
    * Returns the accounts that may use a node with these settings.
    *
-   * @throws RuntimeFailure.Invalid if one does not exist
+   * @throws RuntimeFailure.Invalid if one does not exist, or stands for all unmapped accounts
    */
   public static AllowedAccounts of(NodeSettings settings) {
-    return new AllowedAccounts(
-        settings.kernel().cluster().allowedAccounts().stream()
-            .map(name -> find(name).orElseThrow(() -> noSuchAccount(name)))
-            .toList());
+    List<String> names = settings.kernel().cluster().allowedAccounts();
+    return names.contains(EVERYBODY)
+        ? new AllowedAccounts(true, List.of())
+        : new AllowedAccounts(false, names.stream().map(AllowedAccounts::require).toList());
   }
 
   /** Returns the accounts that may use this node. */
   public static AllowedAccounts of(KernelServices node) {
     return node.findService(AllowedAccounts.class).orElseGet(AllowedAccounts::own);
+  }
+
+  private static UserPrincipal require(String name) {
+    UserPrincipal account = find(name).orElseThrow(() -> noSuchAccount(name));
+    if (UserNamespace.OWN.overflowId().stream()
+        .anyMatch(id -> find(Long.toString(id)).equals(Optional.of(account)))) {
+      throw new RuntimeFailure.Invalid(
+          "cusinart.%s has [%s], under which this user namespace shows every account that it does not map; remove it, or admit everybody with \"*\""
+              .formatted(SETTING, name));
+    }
+    return account;
   }
 
   private static RuntimeFailure noSuchAccount(String name) {
@@ -99,8 +114,8 @@ public final class AllowedAccounts {
    * Tests if the clients of a port at this address are checked. A port that other machines can
    * reach has been opened to everybody on purpose.
    */
-  public static boolean appliesTo(SocketAddress listening) {
-    return SocketTable.isAvailable()
+  public boolean appliesTo(SocketAddress listening) {
+    return isChecked
         && listening instanceof InetSocketAddress address
         && address.getAddress().isLoopbackAddress();
   }
@@ -111,19 +126,17 @@ public final class AllowedAccounts {
    * @return the reason why it is refused; empty if it may be served
    */
   public Optional<String> refusalOf(Socket accepted) {
-    if (!SocketTable.isAvailable()) {
+    if (!isChecked) {
       return Optional.empty();
     }
     SocketAddress listening = accepted.getLocalSocketAddress();
     var client = new Ends(accepted.getRemoteSocketAddress(), listening);
-    Long userId = ownersOf(Set.of(client)).get(client);
-    if (userId != null) {
-      return allows(userId) ? Optional.empty() : Optional.of(refuse(userId, listening));
+    Account account = accountIn(ownersOf(Set.of(client)), client);
+    if (account == Account.Unknown.CLOSED && !hasInput(accepted)) {
+      // It has only tested if the port is open.
+      return Optional.of(Account.Unknown.CLOSED.describe());
     }
-    if (hasInput(accepted)) {
-      logUnknown(listening);
-    }
-    return Optional.of("the account of this client could not be determined");
+    return allows(account) ? Optional.empty() : Optional.of(refuse(account, listening));
   }
 
   /** Tests if {@link #refusalOf} finds no reason to refuse a connection. */
@@ -139,8 +152,13 @@ public final class AllowedAccounts {
     }
   }
 
-  /** Returns the user IDs of the clients that are known. Blocks. */
-  Map<Ends, Long> ownersOf(Set<Ends> clients) {
+  /** Returns the account of a client in a result of {@link #ownersOf}. */
+  static Account accountIn(Map<Ends, Account> owners, Ends client) {
+    return owners.getOrDefault(client, Account.Unknown.NOT_IN_TABLE);
+  }
+
+  /** Returns the accounts of the clients that the kernel lists. Blocks. */
+  Map<Ends, Account> ownersOf(Set<Ends> clients) {
     try {
       return SocketTable.ownersOf(clients);
     } catch (UncheckedIOException failed) {
@@ -150,25 +168,36 @@ public final class AllowedAccounts {
   }
 
   /** Tests if this account may use the ports. May block while the account is looked up. */
-  boolean allows(long userId) {
-    return userId == own
-        || userId == ROOT
-        || (!others.isEmpty() && find(Long.toString(userId)).filter(others::contains).isPresent());
+  boolean allows(Account account) {
+    return account instanceof Account.Known(long userId)
+        && (userId == own || userId == ROOT || isListed(userId));
+  }
+
+  private boolean isListed(long userId) {
+    return !others.isEmpty() && find(Long.toString(userId)).filter(others::contains).isPresent();
   }
 
   /** Logs the refusal of an account, and returns the message for its client. */
-  String refuse(long userId, SocketAddress listening) {
+  String refuse(Account account, SocketAddress listening) {
+    return switch (account) {
+      case Account.Known(long userId) -> refuseKnown(userId, listening);
+      case Account.Unknown unknown -> refuseUnknown(unknown, listening);
+    };
+  }
+
+  private String refuseKnown(long userId, SocketAddress listening) {
     audit.refused("user ID " + userId, "a connection at " + listening, "it is not in " + SETTING);
     return "this port belongs to another account (user ID %s); use a cluster of your own, or ask its owner to add your user ID %s to %s"
         .formatted(own, userId, SETTING);
   }
 
-  /** Logs the first client that has sent a request, and whose account is unknown. */
-  void logUnknown(SocketAddress listening) {
-    if (!hasLoggedUnknown.getAndSet(true)) {
+  private String refuseUnknown(Account.Unknown account, SocketAddress listening) {
+    if (logged.add(account)) {
       LOG.warn(
-          "A request at [{}] was refused, because its client had closed the connection before its account could be read; a client must wait for its reply. Further occurrences are not logged",
-          listening);
+          "A connection at [{}] was refused: {}. Further occurrences are not logged",
+          listening,
+          account.describe());
     }
+    return account.describe();
   }
 }

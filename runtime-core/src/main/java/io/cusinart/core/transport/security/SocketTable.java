@@ -64,6 +64,10 @@ final class SocketTable {
     Ends ends() {
       return new Ends(local, remote);
     }
+
+    Account account() {
+      return isOpen ? UserNamespace.OWN.accountOf(userId) : Account.Unknown.CLOSED;
+    }
   }
 
   private SocketTable() {}
@@ -80,13 +84,13 @@ final class SocketTable {
   }
 
   /**
-   * Returns the user IDs of those sockets that a process of this machine has open.
+   * Returns the accounts of those sockets that are in the tables.
    *
    * @throws UncheckedIOException if a table cannot be read
    */
-  static Map<Ends, Long> ownersOf(Set<Ends> sockets) {
+  static Map<Ends, Account> ownersOf(Set<Ends> sockets) {
     var missing = new HashSet<>(sockets);
-    var owners = new HashMap<Ends, Long>();
+    var owners = new HashMap<Ends, Account>();
     for (int i = 0; i < MAX_READS * TABLES.size() && !missing.isEmpty(); i++) {
       Set<Integer> ports =
           missing.stream()
@@ -96,8 +100,8 @@ final class SocketTable {
           line -> ports.contains(localPort(line)) && missing.contains(Row.parse(line).ends());
       for (String line : lines(TABLES.get(i % TABLES.size()), isWanted, missing.size())) {
         Row row = Row.parse(line);
-        if (missing.remove(row.ends()) && row.isOpen()) {
-          owners.put(row.ends(), row.userId());
+        if (missing.remove(row.ends())) {
+          owners.put(row.ends(), row.account());
         }
       }
     }

@@ -23,6 +23,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,9 +157,42 @@ final class AccountGuardTest {
   void settingAllowsExactlyItsAccounts() {
     AllowedAccounts accounts = allowing("[\"54321\"]");
 
-    assertThat(accounts.allows(54_321)).isTrue();
-    assertThat(accounts.allows(54_322)).isFalse();
-    assertThat(AllowedAccounts.own().allows(54_321)).isFalse();
+    assertThat(accounts.allows(new Account.Known(54_321))).isTrue();
+    assertThat(accounts.allows(new Account.Known(54_322))).isFalse();
+    assertThat(AllowedAccounts.own().allows(new Account.Known(54_321))).isFalse();
+  }
+
+  @Test
+  void clientWhoseSocketIsNotInTheTableLearnsTheCauseUnlessEverybodyIsAdmitted() {
+    var translated =
+        new Socket() {
+          @Override
+          public SocketAddress getLocalSocketAddress() {
+            return port.localAddress();
+          }
+
+          @Override
+          public SocketAddress getRemoteSocketAddress() {
+            return port.localAddress();
+          }
+        };
+
+    assertThat(AllowedAccounts.own().refusalOf(translated).orElseThrow())
+        .contains("lacks its socket")
+        .endsWith("\"*\" in node.allowed-accounts");
+    assertThat(logged).singleElement().asString().contains("lacks its socket");
+    assertThat(allowing("[\"*\"]").refusalOf(translated)).isEmpty();
+    assertThat(allowing("[\"*\"]").appliesTo(port.localAddress())).isFalse();
+  }
+
+  @Test
+  void overflowIdIsUnknownUnlessTheNamespaceMapsAllAccounts() {
+    var container = UserNamespace.of(List.of("  0  1000  1", "  1  100000  65536"), "65534");
+    var host = UserNamespace.of(List.of("         0          0 4294967295"), "65534");
+
+    assertThat(container.accountOf(65_534)).isEqualTo(Account.Unknown.UNMAPPED);
+    assertThat(container.accountOf(0)).isEqualTo(new Account.Known(0));
+    assertThat(host.accountOf(65_534)).isEqualTo(new Account.Known(65_534));
   }
 
   @Test
