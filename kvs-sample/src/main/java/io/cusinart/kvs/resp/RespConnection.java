@@ -160,13 +160,18 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
   }
 
   private void start(RespRequest request) {
-    String name = RequestMetrics.UNKNOWN;
+    RedisCommand command;
     try {
       if (request.problem() != null) {
         throw new CommandException(request.problem());
       }
-      RedisCommand command = CommandTable.find(request);
-      name = command.name();
+      command = CommandTable.find(request);
+    } catch (CommandException wrong) {
+      pending.add(RequestMetrics.UNKNOWN, request, refuse(request, session.reject(request, wrong)));
+      return;
+    }
+    String name = command.name();
+    try {
       CommandPlan plan = plan(command, request);
       alone = plan instanceof CommandPlan.Alone;
       if (alone && !pending.isEmpty()) {
@@ -176,7 +181,10 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
         pending.add(name, request, run(plan));
       }
     } catch (CommandException wrong) {
-      pending.add(name, request, refuse(request, wrong));
+      if (!ConnectionCommands.NEVER_QUEUED.contains(name)) {
+        session.breakTransaction();
+      }
+      pending.add(name, request, refuse(request, wrong.text()));
     }
   }
 
@@ -191,16 +199,9 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
     return command.planner().plan(context, session, request);
   }
 
-  private PendingReply refuse(RespRequest request, CommandException wrong) {
-    if (request.malformed() || !isTransactionCommand(request)) {
-      session.breakTransaction();
-    }
+  private PendingReply refuse(RespRequest request, String error) {
     closing = request.malformed();
-    return PendingReply.of(session.version, new RespReply.Failure(wrong.text()), closing);
-  }
-
-  private static boolean isTransactionCommand(RespRequest request) {
-    return !request.parts().isEmpty() && ConnectionCommands.NEVER_QUEUED.contains(request.name());
+    return PendingReply.of(session.version, new RespReply.Failure(error), closing);
   }
 
   private PendingReply run(CommandPlan plan) {

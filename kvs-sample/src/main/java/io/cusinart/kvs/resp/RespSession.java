@@ -66,6 +66,20 @@ final class RespSession {
     broken = inTransaction;
   }
 
+  /**
+   * Returns the error for a request that is no valid command. It breaks the transaction, or ends it
+   * if it is an {@code EXEC}.
+   */
+  String reject(RespRequest request, CommandException wrong) {
+    if (request.parts().isEmpty() || !request.name().equals("exec")) {
+      breakTransaction();
+      return wrong.text();
+    }
+    endTransaction();
+    watched.clear();
+    return "EXECABORT Transaction discarded because of: " + wrong.text().replaceFirst("^ERR ", "");
+  }
+
   /** Adds a request to the transaction. */
   void queue(RespRequest request) {
     long bytes = request.parts().stream().mapToLong(Bytes::length).sum();

@@ -418,6 +418,21 @@ final class RespServerTest {
   }
 
   @Test
+  void wrongArgumentsOfATransactionCommandDiscardTheTransaction() throws IOException {
+    try (var client = connect()) {
+      for (String each : List.of("DISCARD x", "MULTI x", "WATCH", "RESET x")) {
+        assertThat(transaction(client, "SET a 1", each)).as(each).startsWith("-EXECABORT");
+      }
+      client.call("MULTI");
+      client.call("SET", "a", "1");
+
+      assertThat(client.call("EXEC", "x")).startsWith("-EXECABORT").contains("of: wrong number");
+      assertThat(client.call("EXEC")).startsWith("-ERR EXEC without MULTI");
+      assertThat(client.call("DBSIZE")).isEqualTo(":0|");
+    }
+  }
+
+  @Test
   void transactionThatExceedsALimitMidwayChangesNothing() throws IOException {
     try (var client = connect()) {
       client.call("SET", "a", "x".repeat(MAX_VALUE));
