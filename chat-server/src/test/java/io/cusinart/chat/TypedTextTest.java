@@ -69,6 +69,14 @@ final class TypedTextTest {
   }
 
   @Test
+  void requestOfAWebPageJoinsNobody() {
+    user.writeBytes("POST / HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\npage\nhello\n");
+
+    user.reads("This port is for a chat client such as nc, not for HTTP.");
+    user.isCutOff();
+  }
+
+  @Test
   void telnetCtrlCIsAnsweredAndTheNextLineIsWhole() {
     user.writeBytes("tina\r\n");
     user.reads("*** tina has connected");

@@ -1,5 +1,6 @@
 package io.cusinart.chat.clients;
 
+import io.cusinart.core.transport.security.HttpRefusal;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
@@ -11,6 +12,8 @@ final class ClientHandler extends SimpleChannelInboundHandler<String> {
 
   private final Client client;
   private Runnable onLine = () -> {};
+  private boolean hasLine;
+  private boolean isHttp;
 
   ClientHandler(Client client) {
     this.client = client;
@@ -23,7 +26,12 @@ final class ClientHandler extends SimpleChannelInboundHandler<String> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, String line) {
-    if (!client.isClosing()) {
+    if (!hasLine && HttpRefusal.isRequest(line)) {
+      isHttp = true;
+      client.closeAfter("This port is for a chat client such as nc, not for HTTP.");
+    }
+    hasLine = true;
+    if (!isHttp && !client.isClosing()) {
       onLine.run();
       client.lineReceived();
       client.listener().onLine(line);

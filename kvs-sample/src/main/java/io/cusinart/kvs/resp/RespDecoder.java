@@ -1,5 +1,6 @@
 package io.cusinart.kvs.resp;
 
+import io.cusinart.core.transport.security.HttpRefusal;
 import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.DecimalText;
 import io.netty.buffer.ByteBuf;
@@ -7,6 +8,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -130,7 +132,7 @@ final class RespDecoder extends ByteToMessageDecoder {
       } else {
         List<Bytes> inline = InlineCommand.split(line);
         if (!inline.isEmpty()) {
-          refuseHttp(inline.getFirst());
+          refuseHttp(line);
           return RespRequest.of(inline);
         }
       }
@@ -145,9 +147,8 @@ final class RespDecoder extends ByteToMessageDecoder {
   }
 
   /** Ends a connection that a web page has opened, whose body would otherwise run as commands. */
-  private static void refuseHttp(Bytes firstWord) {
-    String word = firstWord.toString();
-    if (word.equalsIgnoreCase("POST") || word.equalsIgnoreCase("Host:")) {
+  private static void refuseHttp(byte[] line) {
+    if (HttpRefusal.isRequest(new String(line, StandardCharsets.ISO_8859_1).strip())) {
       throw protocolError("this port is for Redis clients, not for HTTP");
     }
   }

@@ -6,6 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.core.support.text.TextDecoder;
+import io.cusinart.core.transport.security.HttpRefusal;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,7 @@ final class LineSocket implements LineConnection {
   private final SocketInput input;
   private final InputStream in;
   private final OutputStream out;
+  private final AtomicBoolean hasLine = new AtomicBoolean();
   private volatile boolean closed;
 
   // The following fields are guarded by this object's monitor.
@@ -80,7 +83,7 @@ final class LineSocket implements LineConnection {
         }
         boolean endsWithReturn = line.length > 0 && line[line.length - 1] == '\r';
         if (line.length - (endsWithReturn ? 1 : 0) <= MAX_LINE_BYTES) {
-          return decode(line);
+          return unlessHttp(decode(line));
         }
         send("ERROR a line of more than %s bytes was ignored; split it".formatted(MAX_LINE_BYTES));
       } catch (RuntimeFailure.Invalid _) {
@@ -89,6 +92,15 @@ final class LineSocket implements LineConnection {
         return null;
       }
     }
+  }
+
+  private @Nullable String unlessHttp(String line) {
+    if (!hasLine.getAndSet(true) && HttpRefusal.isRequest(line)) {
+      send("ERROR this port is not for HTTP");
+      close();
+      return null;
+    }
+    return line;
   }
 
   private synchronized CompletionStage<Boolean> whenCaughtUp() {

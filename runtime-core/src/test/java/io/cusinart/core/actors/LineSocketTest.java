@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The connections of a peer actor, over real sockets. */
 @Tag("cluster")
@@ -107,6 +109,30 @@ final class LineSocketTest {
   private static void sendLengths(LineConnection user) {
     for (String line = user.readLine(); line != null; line = user.readLine()) {
       user.send(Integer.toString(line.length()));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 70_000})
+  void bodyOfAnHttpRequestIsNotRead(int lengthOfPath) throws IOException {
+    try (Socket client = connectTo(LineSocketTest::sendLengths)) {
+      String request = "POST /%s HTTP/1.1\r\nHost: 127.0.0.1:4051\r\n\r\nset page yes\n";
+      client.getOutputStream().write(request.formatted("a".repeat(lengthOfPath)).getBytes(UTF_8));
+      client.shutdownOutput();
+
+      assertThat(readerOf(client).lines())
+          .allMatch(line -> line.startsWith("ERROR"))
+          .endsWith("ERROR this port is not for HTTP");
+    }
+  }
+
+  @Test
+  void commandsThatResembleHttpAreRead() throws IOException {
+    try (Socket client = connectTo(LineSocketTest::sendLengths)) {
+      client.getOutputStream().write("POST /a\nGET / HTTP/1.1\n".getBytes(UTF_8));
+      client.shutdownOutput();
+
+      assertThat(readerOf(client).lines()).containsExactly("7", "14");
     }
   }
 

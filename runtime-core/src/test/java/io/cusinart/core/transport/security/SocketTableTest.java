@@ -53,7 +53,9 @@ final class SocketTableTest {
 
       assertThat(SocketTable.ownUserId()).isEqualTo(own);
       assertThat(SocketTable.ownersOf(Set.of(endsOf(dualStack), endsOf(ipv4))))
-          .isEqualTo(Map.of(endsOf(dualStack), new Account.Known(own), endsOf(ipv4), new Account.Known(own)));
+          .isEqualTo(
+              Map.of(
+                  endsOf(dualStack), new Account.Known(own), endsOf(ipv4), new Account.Known(own)));
       assertThat(SocketTable.listenersAt(Set.of(server.getLocalPort())))
           .extracting(Row::userId)
           .containsExactly(own);
@@ -81,7 +83,7 @@ final class SocketTableTest {
       }
 
       assertThat(AllowedAccounts.accountIn(SocketTable.ownersOf(Set.of(closed)), closed))
-.isInstanceOf(Account.Unknown.class);
+          .isInstanceOf(Account.Unknown.class);
     }
   }
 }
