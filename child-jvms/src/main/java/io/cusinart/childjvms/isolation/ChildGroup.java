@@ -1,9 +1,11 @@
 package io.cusinart.childjvms.isolation;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.Optional;
 
@@ -15,16 +17,23 @@ import java.util.Optional;
  */
 final class ChildGroup {
   private static final int SIGKILL = 9;
-  private static final Optional<MethodHandle> SETPGID = find("setpgid");
-  private static final Optional<MethodHandle> KILLPG = find("killpg");
+  private static final int SIGTTIN = 21;
+  private static final int SIGTTOU = 22;
+  private static final int SIG_IGN = 1;
+  private static final Optional<MethodHandle> SETPGID = find("setpgid", JAVA_INT);
+  private static final Optional<MethodHandle> KILLPG = find("killpg", JAVA_INT);
+
+  /** A handler is passed and returned as a 64-bit address. */
+  private static final Optional<MethodHandle> SIGNAL = find("signal", JAVA_LONG);
 
   private ChildGroup() {}
 
   @SuppressWarnings("restricted") // The signatures are those of POSIX.
-  private static Optional<MethodHandle> find(String name) {
+  private static Optional<MethodHandle> find(String name, ValueLayout resultAndSecond) {
     try {
       Linker linker = Linker.nativeLinker();
-      FunctionDescriptor signature = FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT);
+      FunctionDescriptor signature =
+          FunctionDescriptor.of(resultAndSecond, JAVA_INT, resultAndSecond);
       return linker
           .defaultLookup()
           .find(name)
@@ -36,6 +45,9 @@ final class ChildGroup {
 
   /** Moves this process to a new group, which has the id of the process. */
   static void create() {
+    // A terminal would otherwise stop the whole group when a task's tool reads or configures it.
+    SIGNAL.ifPresent(function -> call(function, SIGTTIN, SIG_IGN));
+    SIGNAL.ifPresent(function -> call(function, SIGTTOU, SIG_IGN));
     SETPGID.ifPresent(function -> call(function, 0, 0));
   }
 
@@ -46,7 +58,7 @@ final class ChildGroup {
 
   private static void call(MethodHandle function, int first, int second) {
     try {
-      int _ = (int) function.invokeExact(first, second);
+      function.invoke(first, second);
     } catch (RuntimeException | Error unchecked) {
       throw unchecked;
     } catch (Throwable impossible) {
