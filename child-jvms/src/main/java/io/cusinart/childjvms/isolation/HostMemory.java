@@ -1,10 +1,9 @@
 package io.cusinart.childjvms.isolation;
 
-import com.sun.management.OperatingSystemMXBean;
+import io.cusinart.childjvms.MemoryLimit;
 import io.cusinart.core.support.exit.ChildProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -50,10 +50,12 @@ final class HostMemory {
 
   /** Measures now. Blocks. */
   synchronized ChildMemory measure() {
-    long total =
-        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    MemoryLimit limit = MemoryLimit.read();
+    long total = limit.bytes();
     boolean limited = total < readBytes("meminfo", "MemTotal:").orElse(total);
     List<String> ownGroups = read("self/cgroup");
+    Predicate<List<String>> isInside =
+        groups -> groups.equals(ownGroups) || limit.parentContains(groups);
     List<ChildMemory.Usage> processes =
         ChildProcesses.listAll().stream()
             .map(each -> new Started(each, each.info()))
@@ -64,7 +66,7 @@ final class HostMemory {
                     each.process().pid(),
                     readBytes(each.process().pid() + "/status", "RssAnon:").orElse(0),
                     each.claimBytes(),
-                    !limited || read(each.process().pid() + "/cgroup").equals(ownGroups)))
+                    !limited || isInside.test(read(each.process().pid() + "/cgroup"))))
             .toList();
     var host =
         new ChildMemory.Host(

@@ -1,9 +1,9 @@
 package io.cusinart.cli.node;
 
 import ch.qos.logback.classic.LoggerContext;
-import com.sun.management.OperatingSystemMXBean;
 import com.typesafe.config.Config;
 import io.cusinart.api.NodeInfo;
+import io.cusinart.childjvms.MemoryLimit;
 import io.cusinart.childjvms.driver.DriverPlugin;
 import io.cusinart.childjvms.isolation.ChildJvmPlugin;
 import io.cusinart.cli.logging.LoggingModule;
@@ -27,7 +27,6 @@ import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.state.StatePlugin;
 import io.cusinart.state.operator.StateCommands;
 import java.io.PrintWriter;
-import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -116,8 +115,7 @@ final class NodeProcess {
   }
 
   private static void warnOfOvercommit(NodeSettings settings, DriverMemory drivers) {
-    long memoryBytes =
-        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    long memoryBytes = MemoryLimit.read().bytes();
     drivers
         .describeOvercommit(Runtime.getRuntime().maxMemory() >> 20, memoryBytes >> 20)
         .ifPresent(warning ->

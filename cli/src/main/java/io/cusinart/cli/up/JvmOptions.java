@@ -1,7 +1,6 @@
 package io.cusinart.cli.up;
 
-import com.sun.management.OperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
+import io.cusinart.childjvms.MemoryLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +42,7 @@ final class JvmOptions {
 
   /** Returns the memory of the machine, or the limit of the container. */
   static long machineMemoryBytes() {
-    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    return MemoryLimit.read().bytes();
   }
 
   /** Returns the options of a JVM in the order in which it reads them; the last one wins. */
