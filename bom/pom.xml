@@ -24,7 +24,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <kryo.version>5.7.1</kryo.version>
     <lz4.version>1.17.1</lz4.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <!-- The latest version for which the gRPC modules are available too. -->
     <vertx.version>5.2.3</vertx.version>
     <protobuf.version>4.37.1</protobuf.version>
