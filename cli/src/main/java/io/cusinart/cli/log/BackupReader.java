@@ -7,6 +7,7 @@ import io.cusinart.sharding.BackupFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** One pass over the logs that {@code --log} selects in a {@link LogBackup}. Not thread-safe. */
@@ -45,6 +46,12 @@ final class BackupReader {
     var reader = new BackupReader(wanted, listener);
     contents.forEach(bytes -> reader.accept(parse(bytes)));
     return reader.names.size();
+  }
+
+  /** Returns a listener that passes over this number of logs, for one pass. */
+  static Listener skipping(int logs, Listener rest) {
+    var seen = new AtomicInteger();
+    return (name, saved) -> seen.getAndIncrement() < logs ? _ -> {} : rest.onLog(name, saved);
   }
 
   private static JsonNode parse(byte[] piece) {

@@ -43,6 +43,23 @@ final class LogBackup {
     return backup.copied;
   }
 
+  /**
+   * Copies the logs of these descriptions with the groups in them, and no record beyond the end
+   * that each states. Returns the descriptions of the copies.
+   */
+  static List<JsonNode> write(
+      LogTarget target, Path file, List<ObjectNode> logs, Consumer<String> warnings) {
+    var backup = new LogBackup(target, warnings);
+    var _ =
+        FORMAT.write(
+            file,
+            pieces -> {
+              pieces.accept(contentsOf(logs));
+              logs.forEach(each -> backup.copyRecords(each.deepCopy(), 0, pieces));
+            });
+    return backup.copied;
+  }
+
   private JsonNode get(List<String> path) {
     return target.retry(false, () -> target.get(path, Map.of()));
   }
@@ -53,10 +70,14 @@ final class LogBackup {
         target.listLogs().values().stream()
             .filter(each -> target.namedLog().map(nameOf(each)::equals).orElse(true))
             .toList();
+    pieces.accept(contentsOf(logs));
+    logs.forEach(each -> copy(each, pieces));
+  }
+
+  private static byte[] contentsOf(List<? extends JsonNode> logs) {
     ObjectNode contents = LogTarget.object();
     logs.stream().map(LogBackup::nameOf).forEach(contents.putArray("logs")::add);
-    pieces.accept(bytesOf(contents));
-    logs.forEach(each -> copy(each, pieces));
+    return bytesOf(contents);
   }
 
   private static String nameOf(JsonNode log) {
@@ -72,14 +93,18 @@ final class LogBackup {
    * backup has the results of all records that a processor has committed in it.
    */
   private void copy(JsonNode listed, BackupFile.Pieces pieces) {
-    var reader = RecordConsumer.of(target, listed);
     ObjectNode log = LogTarget.object();
-    JsonNode now = get(LogTarget.pathOf(reader.name()));
+    JsonNode now = get(LogTarget.pathOf(nameOf(listed)));
     if (!now.path("logId").equals(listed.path("logId"))) {
-      throw LogFailure.createdAgain(reader.name()).toRuntimeFailure();
+      throw LogFailure.createdAgain(nameOf(listed)).toRuntimeFailure();
     }
     now.forEachEntry(log::set);
     log.set("groups", listed.path("groups"));
+    copyRecords(log, MAX_EXTENSIONS, pieces);
+  }
+
+  private void copyRecords(ObjectNode log, int maxExtensions, BackupFile.Pieces pieces) {
+    var reader = RecordConsumer.of(target, log);
     long end = log.path("next").asLong();
     long oldest = log.path("first").asLong();
     long offset = oldest;
@@ -94,7 +119,7 @@ final class LogBackup {
       } catch (RuntimeFailure.Invalid refused) {
         // Retention has passed the copy, and a log has no gaps.
         offset = reader.oldestAfter(offset, refused);
-        if (extensions++ < MAX_EXTENSIONS) {
+        if (extensions++ < maxExtensions) {
           end = get(LogTarget.pathOf(reader.name())).path("next").asLong();
         }
         offset = Math.min(end, offset);

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -35,7 +36,12 @@ final class LogRestore {
   private final Set<String> changed = new LinkedHashSet<>();
   private final Set<String> finished = new LinkedHashSet<>();
 
-  private LogRestore(LogTarget target, Map<String, RestorePlan> plans, Consumer<Report> listener) {
+  /** What to do if another producer has appended to a log. */
+  private final String advice;
+
+  private LogRestore(
+      LogTarget target, Map<String, RestorePlan> plans, Consumer<Report> listener, String advice) {
+    this.advice = advice;
     this.target = target;
     this.plans = plans;
     this.listener = listener;
@@ -51,7 +57,29 @@ final class LogRestore {
     var _ =
         LogBackup.FORMAT.open(
             file,
-            contents -> new LogRestore(target, check(target, contents), listener).run(contents));
+            contents ->
+                new LogRestore(
+                        target, check(target, contents), listener, "stop it, and delete the log")
+                    .run(contents));
+  }
+
+  /**
+   * Restores the logs of a file as a part of a cluster's backup, and reports each when it is
+   * finished.
+   *
+   * @param finished the number of logs that an earlier attempt has reported, which are left alone
+   */
+  static void readRest(LogTarget target, Path file, int finished, Consumer<Report> listener) {
+    var _ =
+        LogBackup.FORMAT.open(
+            file,
+            contents -> {
+              Map<String, RestorePlan> plans = RestoreCheck.planRest(target, contents, finished);
+              var restore = new LogRestore(target, plans, listener, ClusterLogs.START_OVER);
+              var _ =
+                  BackupReader.read(
+                      contents, Optional.empty(), BackupReader.skipping(finished, restore::begin));
+            });
   }
 
   private static Map<String, RestorePlan> check(LogTarget target, BackupFile.Contents contents) {
@@ -162,8 +190,7 @@ final class LogRestore {
       changed.add(name);
       if (first != offset) {
         throw new RuntimeFailure.Invalid(
-            "another producer has appended to [%s] during the restore; stop it, and delete the log"
-                .formatted(name));
+            "another producer has appended to [%s] during the restore; %s".formatted(name, advice));
       }
       offset += count;
     }

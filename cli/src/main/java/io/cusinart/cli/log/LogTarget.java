@@ -50,10 +50,21 @@ final class LogTarget implements AutoCloseable {
   @Option(names = "--json", description = "Prints JSON, as the HTTP interface does.")
   private boolean json;
 
+  private final Supplier<OperatorClient> connector;
   private @Nullable OperatorClient node;
   private boolean answered;
   private Duration retryPeriod = RETRY_PERIOD;
   private @Nullable OtherServers others;
+
+  /** Creates the options of a command. */
+  LogTarget() {
+    this.connector = () -> endpoint.openClient();
+  }
+
+  /** Creates a target for all logs, whose requests go to the nodes of a connector. */
+  LogTarget(Supplier<OperatorClient> connector) {
+    this.connector = connector;
+  }
 
   static ObjectNode object() {
     return JSON.objectNode();
@@ -130,7 +141,7 @@ final class LogTarget implements AutoCloseable {
   private JsonNode send(String method, List<String> path, ObjectNode request) {
     path.forEach(request.putArray("path")::add);
     if (node == null) {
-      node = endpoint.openClient();
+      node = connector.get();
     }
     String reply =
         method.equals("get")

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -39,6 +40,26 @@ final class RestoreCheck {
     int count = BackupReader.read(contents, target.namedLog(), check::begin);
     if (!check.conflicts.isEmpty()) {
       throw check.refusal(count);
+    }
+    return check.plans;
+  }
+
+  /**
+   * Returns the plans for the logs that the restore of a cluster has not finished.
+   *
+   * @param finished the number of logs that it has finished, which may be in use
+   * @throws RuntimeFailure.Invalid if another log does not hold a beginning of its backup
+   */
+  static Map<String, RestorePlan> planRest(
+      LogTarget target, BackupFile.Contents contents, int finished) {
+    var check = new RestoreCheck(target);
+    var _ =
+        BackupReader.read(
+            contents, Optional.empty(), BackupReader.skipping(finished, check::begin));
+    if (!check.conflicts.isEmpty()) {
+      throw new RuntimeFailure.Invalid(
+          "another client has changed %s during the restore; %s"
+              .formatted(abbreviate(check.conflicts.keySet()), ClusterLogs.START_OVER));
     }
     return check.plans;
   }

@@ -125,7 +125,7 @@ record RestorePlan(String name, JsonNode saved, JsonNode live) {
     return differences;
   }
 
-  private static Map<String, Long> groupsOf(JsonNode log) {
+  static Map<String, Long> groupsOf(JsonNode log) {
     var groups = new LinkedHashMap<String, Long>();
     log.path("groups")
         .forEach(each -> groups.put(each.path("name").asText(), each.path("offset").asLong()));
