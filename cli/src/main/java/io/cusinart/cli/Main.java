@@ -19,6 +19,8 @@ import io.cusinart.cli.admin.StateCommand;
 import io.cusinart.cli.admin.StatusCommand;
 import io.cusinart.cli.admin.TasksCommand;
 import io.cusinart.cli.admin.WhyCommand;
+import io.cusinart.cli.backup.BackupCommand;
+import io.cusinart.cli.backup.RestoreCommand;
 import io.cusinart.cli.ca.CaCommand;
 import io.cusinart.cli.ca.InviteCommand;
 import io.cusinart.cli.ca.JoinCommand;
@@ -119,6 +121,8 @@ public final class Main implements Runnable {
                   "Operate a cluster",
                   CtlCommand.class,
                   ShardsCommand.class,
+                  BackupCommand.class,
+                  RestoreCommand.class,
                   DrainCommand.class,
                   RestartCommand.class,
                   HealCommand.class,

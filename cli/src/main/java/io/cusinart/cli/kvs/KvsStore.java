@@ -163,6 +163,17 @@ public final class KvsStore {
     } while (!cursor.isEmpty());
   }
 
+  /** Returns true if the store has no key. */
+  public boolean isEmpty() {
+    ObjectNode parameters = JSON.objectNode().put("pattern", "*");
+    JsonNode page;
+    do {
+      page = query("scan", parameters, Duration.ZERO);
+      parameters.put("cursor", page.path("cursor").asText());
+    } while (page.path("keys").isEmpty() && !page.path("cursor").asText().isEmpty());
+    return page.path("keys").isEmpty();
+  }
+
   /** Passes on a copy of the store in pieces for {@link #restore}. Each shard is consistent. */
   void backup(BackupFile.Pieces pieces) {
     String cursor = "";
