@@ -7,10 +7,13 @@ import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.Stages;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.Extensions;
+import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.log.CommitLog;
 import io.cusinart.log.CommitLogs;
+import io.cusinart.log.Retention;
 import io.cusinart.sharding.entity.Entities;
 import io.cusinart.state.operator.StateCommands;
 import java.io.IOException;
@@ -19,6 +22,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -109,6 +114,81 @@ final class BackupCommandTest extends CommandFixture {
       assertThat(run(node, "kvs get motto")).as(err).isZero();
       assertThat(run(node, "backup " + sample)).as(err).isZero();
       assertThat(out).contains("saved 25 entities", "saved the log results with 75 records");
+    }
+  }
+
+  /** Passes commands to a real node, and runs an action before and after the copy of entities. */
+  private record Relay(OperatorClient node, String service, Runnable action)
+      implements Admin.Handler {
+
+    @Override
+    public boolean changes(String verb) {
+      return false;
+    }
+
+    @Override
+    public CompletionStage<String> handle(Admin.Command command) {
+      return CompletableFuture.supplyAsync(() -> pass(command), Thread::startVirtualThread);
+    }
+
+    private String pass(Admin.Command command) {
+      if (command.verb().equals("backup") && command.json().contains("\"shard\":0")) {
+        action.run();
+      }
+      String reply = node.query(service, command.verb(), command.json(), Duration.ofMinutes(1));
+      if (command.verb().equals("backup") && reply.contains("\"next\":null")) {
+        action.run();
+      }
+      return reply;
+    }
+  }
+
+  /** Backs up a node, with an action before and after the copy of its entities. */
+  private int backUpWhile(Cusinart node, Runnable action) {
+    try (Cusinart relay = startNode();
+        var client = OperatorClient.of(node.self().address(), NodeSettings.defaults())) {
+      for (String each : List.of("log", "stored-entities")) {
+        var _ = relay.services().admin().register(each, new Relay(client, each, action));
+      }
+      return run(relay, "backup " + directory);
+    }
+  }
+
+  private static void countRound(Cusinart node, CommitLogs logs) {
+    CommitLog events = logs.create("events");
+    Meter.appendRound(events);
+    try (var processor = Meter.startProcessor(node, events, logs.create("results"))) {
+      processor.awaitEnd();
+    }
+  }
+
+  @Test
+  void eventsDuringTheBackupAndAfterTheRestoreCountOnce() {
+    try (Cusinart node = startNode("log", "entities");
+        var logs = CommitLogs.open(node.services())) {
+      countRound(node, logs);
+      assertThat(backUpWhile(node, () -> countRound(node, logs))).as(err).isZero();
+
+      Runnable overtake =
+          () -> {
+            countRound(node, logs);
+            CommitLog events = logs.create("events", Retention.ofAge(Duration.ofMillis(1)));
+            Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> Stages.join(events.describe()).first() > 75);
+          };
+      assertThat(backUpWhile(node, overtake)).as(err).isOne();
+      assertThat(err).contains("retention has deleted offset 75 of [events]").hasLineCount(1);
+    }
+    try (Cusinart node = startNode("log", "entities");
+        var logs = CommitLogs.open(node.services());
+        var entities = Entities.open(node.services())) {
+      assertThat(run(node, "restore " + directory)).as(err).isZero();
+      assertThat(Meter.total(entities)).isEqualTo(50);
+
+      countRound(node, logs);
+
+      assertThat(Meter.total(entities)).isEqualTo(100);
     }
   }
 
