@@ -93,7 +93,8 @@ final class Groups {
     }
     if (group.getLeaseEndMillis() > timeMillis && !group.getHolder().equals(change.getHolder())) {
       throw Code.FAILED_PRECONDITION.failure(
-          "a processor holds the lease on group [%s]; stop it first", group.getName());
+          "a processor holds the lease on group [%s]; stop it first, or wait %d s if it has died",
+          group.getName(), LEASE_MILLIS / 1_000);
     }
   }
 

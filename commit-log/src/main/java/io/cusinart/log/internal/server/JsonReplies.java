@@ -103,7 +103,11 @@ public final class JsonReplies {
   }
 
   static ObjectNode of(GroupStatus group) {
-    ObjectNode json = object().put("offset", group.getOffset()).put("lag", group.getLag());
+    ObjectNode json =
+        object()
+            .put("offset", group.getOffset())
+            .put("lag", group.getLag())
+            .put("active", group.getLeased());
     return group.getExpired() == 0 ? json : json.put("expired", group.getExpired());
   }
 
