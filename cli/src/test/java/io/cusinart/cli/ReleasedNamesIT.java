@@ -244,6 +244,11 @@ final class ReleasedNamesIT {
     for (String action : List.of("create", "consume", "list", "servers")) {
       observe("log " + action, " --log a");
     }
+    observe("log group show", " g --log a");
+    observe("log group skip", " g 0 --log a");
+    observe("log group set", " g first --log a");
+    observe("log group set", " h next --create --log a");
+    observe("log group delete", " h --log a");
     observe("log backup", " --log a " + directory.resolve("a.backup"));
     observe("log delete", " --log a");
     observe("log restore", " " + directory.resolve("a.backup"));

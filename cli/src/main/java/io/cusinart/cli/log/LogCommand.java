@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
       LogServeCommand.class,
       LogProduceCommand.class,
       LogConsumeCommand.class,
+      LogGroupCommand.class,
       LogDumpCommand.class
     })
 public final class LogCommand implements Runnable {
@@ -173,11 +174,12 @@ public final class LogCommand implements Runnable {
       for (JsonNode group : log.path("groups")) {
         out()
             .printf(
-                "  group %s: offset %s, lag %s%s%n",
+                "  group %s: offset %s, lag %s%s%s%n",
                 group.path("name").asText(),
                 group.path("offset"),
                 group.path("lag"),
-                unlessZero(group.path("expired"), ", ", " expired unread"));
+                unlessZero(group.path("expired"), ", ", " expired unread"),
+                group.path("active").asBoolean() ? ", a processor works" : "");
       }
     }
   }
