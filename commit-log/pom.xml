@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
+      <artifactId>dataflow</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
       <artifactId>http</artifactId>
     </dependency>
     <dependency>
@@ -127,7 +131,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>commit-log sees the kernel, sharding and http only, its tests the testkit too.</message>
+                  <message>commit-log sees the kernel, sharding, dataflow and http only, its tests the testkit too.</message>
                   <excludes>
                     <exclude>io.cusinart:*</exclude>
                   </excludes>
@@ -135,6 +139,7 @@
                     <include>io.cusinart:runtime-api</include>
                     <include>io.cusinart:runtime-core</include>
                     <include>io.cusinart:sharding</include>
+                    <include>io.cusinart:dataflow</include>
                     <include>io.cusinart:http</include>
                     <include>io.cusinart:runtime-testkit:*:*:test</include>
                     <include>io.cusinart:process-tools:*:*:test</include>

@@ -126,7 +126,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>kvs-sample sees the kernel, sharding and http only, its tests the testkit too.</message>
+                  <message>kvs-sample sees the kernel, sharding with dataflow, and http only, its tests the testkit too.</message>
                   <excludes>
                     <exclude>io.cusinart:*</exclude>
                   </excludes>
@@ -135,6 +135,7 @@
                       <include>io.cusinart:runtime-core</include>
                       <include>io.cusinart:http</include>
                       <include>io.cusinart:sharding</include>
+                      <include>io.cusinart:dataflow</include>
                       <include>io.cusinart:runtime-testkit:*:*:test</include>
                       <include>io.cusinart:process-tools:*:*:test</include>
                     </includes>

@@ -23,6 +23,10 @@
       <artifactId>runtime-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.cusinart</groupId>
+      <artifactId>dataflow</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
@@ -101,13 +105,14 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>sharding sees the kernel only, its tests the testkit too.</message>
+                  <message>sharding sees the kernel and dataflow only, its tests the testkit too.</message>
                   <excludes>
                     <exclude>io.cusinart:*</exclude>
                   </excludes>
                     <includes>
                       <include>io.cusinart:runtime-api</include>
                       <include>io.cusinart:runtime-core</include>
+                      <include>io.cusinart:dataflow</include>
                       <include>io.cusinart:runtime-testkit:*:*:test</include>
                       <include>io.cusinart:process-tools:*:*:test</include>
                     </includes>

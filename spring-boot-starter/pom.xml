@@ -217,7 +217,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>The starter depends on the kernel only, and its tests also on sharding and ddata-state.</message>
+                  <message>The starter depends on the kernel only, and its tests also on sharding, dataflow and ddata-state.</message>
                   <excludes>
                     <exclude>io.cusinart:*</exclude>
                   </excludes>
@@ -225,6 +225,7 @@
                     <include>io.cusinart:runtime-api</include>
                     <include>io.cusinart:runtime-core</include>
                     <include>io.cusinart:sharding:*:*:test</include>
+                    <include>io.cusinart:dataflow:*:*:test</include>
                     <include>io.cusinart:ddata-state:*:*:test</include>
                   </includes>
                 </bannedDependencies>
