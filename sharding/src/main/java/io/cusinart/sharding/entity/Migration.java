@@ -1,14 +1,16 @@
 package io.cusinart.sharding.entity;
 
+import java.io.Serializable;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Adapts stored states to the current classes of an entity. It runs whenever a state is read, so it
- * must leave a current state unchanged. The result is stored with the entity's next save.
+ * must leave a current state unchanged. The result is stored with the entity's next save. A dataset
+ * of the states sends it to the workers, like a computation.
  */
 @FunctionalInterface
-public interface Migration {
+public interface Migration extends Serializable {
 
   /** The migration that changes nothing. */
   Migration NONE = _ -> {};
