@@ -17,7 +17,7 @@ record CallSite(String operation, String place) {
   /** The classes whose methods are operations: those of this module, and adapters of services. */
   private static final Pattern LIBRARY =
       Pattern.compile(
-          "io\\.cusinart\\.(dataflow\\.(CallSite|Dataset)|\\w+\\.(\\w+Datasets|DatasetWrite))");
+          "io\\.cusinart\\.(dataflow\\.(CallSite|Dataset)|(\\w+|sharding\\.entity)\\.(\\w+Datasets|DatasetWrite))");
 
   /** Returns the site of the operation that the current thread is in. */
   static CallSite current() {
