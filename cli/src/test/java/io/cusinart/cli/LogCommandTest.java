@@ -165,6 +165,23 @@ final class LogCommandTest extends CommandFixture {
   }
 
   @Test
+  void restoredLogNamesTheBackupsFromWhichItDescends(@TempDir Path directory) {
+    createWith("heir", 3, "r");
+    Path file = directory.resolve("heir.backup");
+    var lineage = new ArrayList<String>();
+    for (int end = 3; end < 5; end++) {
+      assertThat(log("backup --json --log heir " + file)).as(err).isZero();
+      lineage.add(out.replaceAll("(?s).*\"logId\":(\\d+).*", "$1:" + end));
+      logs.delete("heir");
+
+      assertThat(log("restore --json " + file)).as(err).isZero();
+
+      assertThat(out).contains("\"restoredFrom\":\"" + String.join(",", lineage) + "\"");
+      Stages.join(logs.get("heir").append("k", "more"));
+    }
+  }
+
+  @Test
   void restoreContinuesAPartialCopyAndNeverMixesLogs(@TempDir Path directory) {
     createWith("whole", 30, "r");
     Path file = directory.resolve("all.backup");

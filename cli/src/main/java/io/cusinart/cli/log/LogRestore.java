@@ -3,6 +3,7 @@ package io.cusinart.cli.log;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.log.internal.machine.LogLineage;
 import io.cusinart.sharding.BackupFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -163,6 +164,7 @@ final class LogRestore {
       if (offset < plan.end()) {
         settings.retain(RestorePlan.SEGMENT_BYTES);
       }
+      plan.lineage().ifPresent(lineage -> settings.put(LogLineage.FIELD, lineage));
       configure(plan.isBlank() && offset > 0 ? settings.put("startAt", offset) : settings);
     }
 

@@ -2,6 +2,7 @@ package io.cusinart.cli.log;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cusinart.log.internal.machine.LogLineage;
 import io.cusinart.log.internal.segment.Log;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -83,6 +84,17 @@ record RestorePlan(String name, JsonNode saved, JsonNode live) {
       }
     });
     return settings;
+  }
+
+  /**
+   * Returns the lineage to give to an incomplete log, by which entities know which of its records
+   * they have. A log that has records of its own keeps its identity.
+   */
+  Optional<String> lineage() {
+    String before = saved.path(LogLineage.FIELD).asText();
+    return saved.has("logId") && (isBlank() || live.has(LogLineage.FIELD))
+        ? Optional.of(LogLineage.extend(before, saved.path("logId").asLong(), end()))
+        : Optional.empty();
   }
 
   /**

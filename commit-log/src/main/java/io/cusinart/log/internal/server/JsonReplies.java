@@ -3,6 +3,7 @@ package io.cusinart.log.internal.server;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.cusinart.log.internal.machine.LogLineage;
 import io.cusinart.log.internal.proto.StateProto.GroupStatus;
 import io.cusinart.log.internal.proto.StateProto.LogStatus;
 import io.cusinart.log.internal.segment.RecordPage;
@@ -77,15 +78,18 @@ public final class JsonReplies {
   }
 
   static ObjectNode of(LogStatus log) {
-    return object()
-        .put("name", log.getName())
-        .put("segmentBytes", log.getSettings().getSegmentBytes())
-        .put("retainBytes", log.getSettings().getRetainBytes())
-        .put("retainMillis", log.getSettings().getRetainMillis())
-        .put("first", log.getFirst())
-        .put("next", log.getNext())
-        .put("bytes", log.getSizeBytes())
-        .put("logId", log.getNumber());
+    ObjectNode json =
+        object()
+            .put("name", log.getName())
+            .put("segmentBytes", log.getSettings().getSegmentBytes())
+            .put("retainBytes", log.getSettings().getRetainBytes())
+            .put("retainMillis", log.getSettings().getRetainMillis())
+            .put("first", log.getFirst())
+            .put("next", log.getNext())
+            .put("bytes", log.getSizeBytes())
+            .put("logId", log.getNumber());
+    String lineage = log.getSettings().getRestoredFrom();
+    return lineage.isEmpty() ? json : json.put(LogLineage.FIELD, lineage);
   }
 
   static ObjectNode of(Stream<LogStatus> logs) {

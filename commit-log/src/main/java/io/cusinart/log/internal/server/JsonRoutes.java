@@ -7,6 +7,7 @@ import io.cusinart.log.internal.client.LogConnection;
 import io.cusinart.log.internal.client.LogCursor;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.machine.LogFailure.Code;
+import io.cusinart.log.internal.machine.LogLineage;
 import io.cusinart.log.internal.proto.StateProto.Configure;
 import io.cusinart.log.internal.proto.StateProto.GroupChange;
 import io.cusinart.log.internal.proto.StateProto.LogStatus;
@@ -317,6 +318,7 @@ final class JsonRoutes {
                 "retainBytes",
                 "retainMillis",
                 "startAt",
+                LogLineage.FIELD,
                 "name",
                 "first",
                 "next",
@@ -327,6 +329,9 @@ final class JsonRoutes {
     request.number("segmentBytes").ifPresent(settings::setSegmentBytes);
     request.number("retainBytes").ifPresent(settings::setRetainBytes);
     request.number("retainMillis").ifPresent(settings::setRetainMillis);
+    if (request.has(LogLineage.FIELD)) {
+      settings.setRestoredFrom(request.text(LogLineage.FIELD));
+    }
     return request
         .number("startAt")
         .map(offset -> client.startAt(log, offset, settings.build()))
