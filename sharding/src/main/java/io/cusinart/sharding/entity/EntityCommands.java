@@ -132,7 +132,7 @@ final class EntityCommands implements Admin.Handler {
       throw new RuntimeFailure.Invalid(
           "this is not a piece of a backup: " + malformed.getMessage());
     }
-    return catalog.restore(items).thenApply(_ -> countStates(items));
+    return catalog.restore(DeliveryReceipts.withNotices(items)).thenApply(_ -> countStates(items));
   }
 
   private static long countStates(List<Item> items) {

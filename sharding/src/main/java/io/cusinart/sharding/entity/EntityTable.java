@@ -13,6 +13,7 @@ import io.cusinart.sharding.entity.StoreOperation.Count;
 import io.cusinart.sharding.entity.StoreOperation.Counts;
 import io.cusinart.sharding.entity.StoreOperation.Delete;
 import io.cusinart.sharding.entity.StoreOperation.Export;
+import io.cusinart.sharding.entity.StoreOperation.ForgetMarks;
 import io.cusinart.sharding.entity.StoreOperation.Ids;
 import io.cusinart.sharding.entity.StoreOperation.Item;
 import io.cusinart.sharding.entity.StoreOperation.KeyedReply;
@@ -20,8 +21,11 @@ import io.cusinart.sharding.entity.StoreOperation.KeyedRequest;
 import io.cusinart.sharding.entity.StoreOperation.LeaseDue;
 import io.cusinart.sharding.entity.StoreOperation.ListDue;
 import io.cusinart.sharding.entity.StoreOperation.ListIds;
+import io.cusinart.sharding.entity.StoreOperation.MarkedCommit;
+import io.cusinart.sharding.entity.StoreOperation.MarkedCommits;
 import io.cusinart.sharding.entity.StoreOperation.Page;
 import io.cusinart.sharding.entity.StoreOperation.ReadForBatch;
+import io.cusinart.sharding.entity.StoreOperation.ReadMarked;
 import io.cusinart.sharding.entity.StoreOperation.ReadUnlessHosted;
 import io.cusinart.sharding.entity.StoreOperation.Refusal;
 import io.cusinart.sharding.entity.StoreOperation.Restore;
@@ -86,6 +90,10 @@ final class EntityTable {
     return receipts;
   }
 
+  DeliveryReceipts deliveries() {
+    return new DeliveryReceipts(this);
+  }
+
   DueIndex dueIndex() {
     return dueIndex;
   }
@@ -121,12 +129,23 @@ final class EntityTable {
               + batch.receipts().stream()
                   .mapToLong(each -> growthOf(batch.key(), each.idempotencyKey(), each.reply()))
                   .sum();
+      case MarkedCommits(String markKey, List<MarkedCommit> commits) ->
+          commits.stream().mapToLong(each -> growthOf(markKey, each)).sum();
       case Restore(List<Item> items) ->
           items.stream()
               .mapToLong(each -> growthOf(each.key(), each.idempotencyKey(), each.data()))
               .sum();
       default -> 0;
     };
+  }
+
+  /** A progress is not counted, so that a full shard still gets the records that delete. */
+  private long growthOf(String markKey, MarkedCommit commit) {
+    return DeliveryReceipts.isProgress(commit.key())
+            || (commit.deletes() && commit.expectedVersion() > 0)
+        ? 0
+        : growthOf(commit.key(), StoreOperation.NO_KEY, commit.state())
+            + growthOf(commit.key(), markKey, commit.mark());
   }
 
   private long growthOf(String key, String idempotencyKey, byte[] data) {
@@ -146,6 +165,11 @@ final class EntityTable {
       case Commit commit ->
           replay(commit.key(), commit.idempotencyKey()).orElseGet(() -> commit(commit, timeMillis));
       case BatchCommit batch -> commit(batch, timeMillis);
+      case MarkedCommits batch -> new Replied(deliveries().commit(batch).encode());
+      case ForgetMarks request -> {
+        deliveries().forget(request);
+        yield new Replied(new byte[0]);
+      }
       case KeyedRequest request ->
           replay(request.key(), request.idempotencyKey()).orElse(State.NONE);
       case Delete(String key) -> new Replied(delete(key) ? new byte[] {1} : new byte[0]);
@@ -159,7 +183,8 @@ final class EntityTable {
           LeaseDue _,
           ReadUnlessHosted _,
           BatchRequest _,
-          ReadForBatch _ ->
+          ReadForBatch _,
+          ReadMarked _ ->
           State.NONE;
     };
   }
@@ -205,6 +230,8 @@ final class EntityTable {
       if (each.isState()) {
         receipts.removeAll(each.key());
         compareAndSet(each.key(), stateOf(each.key()).version(), each.data());
+      } else if (DeliveryReceipts.isMark(each.idempotencyKey())) {
+        deliveries().restore(each, timeMillis);
       } else {
         receipts.add(
             each.key(), each.idempotencyKey(), each.data(), timeMillis + each.retentionMillis());
@@ -216,7 +243,7 @@ final class EntityTable {
   /**
    * Returns whether an entity has the expected version, and if so stores a state that is not empty.
    */
-  private boolean compareAndSet(String key, long expectedVersion, byte[] state) {
+  boolean compareAndSet(String key, long expectedVersion, byte[] state) {
     boolean current = stateOf(key).version() == expectedVersion;
     if (current && state.length > 0) {
       put(key, new State((expectedVersion == 0 ? versionFloor : expectedVersion) + 1, state));
@@ -232,7 +259,7 @@ final class EntityTable {
     }
   }
 
-  private boolean delete(String key) {
+  boolean delete(String key) {
     State deleted = states.remove(key);
     if (deleted != null) {
       dueIndex.remove(key);
@@ -265,7 +292,7 @@ final class EntityTable {
   Page export(Export start, long timeMillis) {
     var items = new ArrayList<Item>();
     Export position = start;
-    for (long size = 0; size < PAGE_BYTES; ) {
+    for (long size = 0; size < PAGE_BYTES || isBeforeMark(position); ) {
       Iterator<Receipts.Receipt> rest =
           receipts.after(position.key(), position.idempotencyKey()).iterator();
       Item item;
@@ -295,6 +322,13 @@ final class EntityTable {
       size += item.sizeBytes();
     }
     return new Page(items, position);
+  }
+
+  /** A mark changes with its state, so a page does not end between them. */
+  private boolean isBeforeMark(Export position) {
+    Iterator<Receipts.Receipt> rest =
+        receipts.after(position.key(), position.idempotencyKey()).iterator();
+    return rest.hasNext() && DeliveryReceipts.isMark(rest.next().idempotencyKey());
   }
 
   private Optional<String> keyAfter(String key) {

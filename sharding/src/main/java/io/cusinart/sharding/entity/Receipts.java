@@ -39,10 +39,16 @@ final class Receipts {
       new TreeSet<>(
           Comparator.comparingLong(Receipt::expiryMillis).thenComparingLong(Receipt::number));
   private final AtomicLong sizeBytes = new AtomicLong();
+  private final AtomicLong markBytes = new AtomicLong();
   private long lastNumber;
 
   long sizeBytes() {
     return sizeBytes.get();
+  }
+
+  /** Returns the size without the {@link DeliveryReceipts}. */
+  long expiringBytes() {
+    return sizeBytes.get() - markBytes.get();
   }
 
   long lastNumber() {
@@ -56,6 +62,14 @@ final class Receipts {
   /** Returns a view of an entity's receipts that follow an idempotency key. */
   Collection<Receipt> after(String key, String idempotencyKey) {
     return byId.subMap(new Id(key, idempotencyKey), false, endOf(key), false).values();
+  }
+
+  /** Returns a view of the receipts of all keys that begin with a text and its final slash. */
+  Collection<Receipt> below(String prefix) {
+    String end = prefix.substring(0, prefix.length() - 1) + (char) ('/' + 1);
+    return prefix.endsWith("/")
+        ? byId.subMap(new Id(prefix, ""), new Id(end, "")).values()
+        : List.of();
   }
 
   /** Returns the next entity that has receipts. */
@@ -75,17 +89,24 @@ final class Receipts {
   private void add(Receipt receipt) {
     byId.put(new Id(receipt.key(), receipt.idempotencyKey()), receipt);
     byExpiry.add(receipt);
-    sizeBytes.addAndGet(receipt.sizeBytes());
+    count(receipt, receipt.sizeBytes());
+  }
+
+  private void count(Receipt receipt, long bytes) {
+    sizeBytes.addAndGet(bytes);
+    if (DeliveryReceipts.isMark(receipt.idempotencyKey())) {
+      markBytes.addAndGet(bytes);
+    }
   }
 
   void removeAll(String key) {
     after(key, "").forEach(this::remove);
   }
 
-  private void remove(Receipt receipt) {
+  void remove(Receipt receipt) {
     byId.remove(new Id(receipt.key(), receipt.idempotencyKey()));
     byExpiry.remove(receipt);
-    sizeBytes.addAndGet(-receipt.sizeBytes());
+    count(receipt, -receipt.sizeBytes());
   }
 
   boolean hasExpired(long timeMillis) {

@@ -55,6 +55,13 @@ final class EntityFuzzTest {
             new StoreOperation.BatchCommit(
                 COMMIT, List.of(new StoreOperation.KeyedReply("other", DATA)), 1),
             new StoreOperation.ReadForBatch("t/a", 5, List.of("key")),
+            new StoreOperation.ReadMarked("mark", List.of("t/a")),
+            new StoreOperation.MarkedCommits(
+                "mark",
+                List.of(new StoreOperation.MarkedCommit("t/a", 0, DATA, false, new byte[0], DATA))),
+            new StoreOperation.ForgetMarks("t", "mark", 1),
+            new StoreOperation.Restore(
+                DeliveryReceipts.withNotices(List.of(new Item("t/a", "", DATA, 0)))),
             new StoreOperation.Delete("t/a"),
             new StoreOperation.Restore(List.of(new Item("t/a", "", DATA, 0))),
             new Refusal("full", true),
