@@ -8,8 +8,10 @@ import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.log.internal.proto.StateProto.GroupChange;
 import io.cusinart.log.internal.proto.StateProto.GroupStatus;
+import io.cusinart.sharding.entity.EntityType;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * A named position in a log, which the log keeps for its consumers. Immutable: the methods that
@@ -25,6 +27,14 @@ public final class ConsumerGroup {
    * @param expired the number of records that retention has deleted before they were consumed
    */
   public record Position(long offset, long lag, long expired) {}
+
+  /**
+   * The result of {@link #redeliverTo}. Letters that had taken effect before count as neither.
+   *
+   * @param delivered the number of dead letters that have taken effect now
+   * @param failed the number that were rejected again, and remain for the next call
+   */
+  public record Redelivery(long delivered, long failed) {}
 
   final CommitLog log;
   final String name;
@@ -152,7 +162,65 @@ public final class ConsumerGroup {
    */
   public LogProcessor process(
       ExecutionEngine engine, DistributedComputation<CommitLogRecord, ?> computation) {
-    var processor = new LogProcessor(this, new RecordTasks<>(this, engine, computation));
+    var tasks = new RecordTasks<>(this, engine, computation);
+    return start(
+        new LogProcessor(this, (processor, offset) -> processor.processFrom(offset, tasks), false));
+  }
+
+  /**
+   * Starts to deliver each record from the group's position on, and all later ones, to a stored
+   * entity. Each entity gets its records in the order of their offsets, and each takes effect once,
+   * also after a crash, a takeover by other code, a rewind of the group or a restore. Replies are
+   * dropped. The delivery waits during an outage, and while a worker is too old for it.
+   *
+   * <p>Both functions and the entity's {@code on} run in this process, on several threads, and
+   * perhaps more than once for a record. If one of them throws, or the state cannot be read or
+   * saved, the record has no effect. It then goes to {@link #failuresTo}, where a crash may leave
+   * it twice, and its entity continues with the next; without that log the processor stops at it. A
+   * failure that {@link RuntimeFailure.Unavailable} or {@link RuntimeFailure.Indeterminate} has
+   * caused is repeated instead. The processor also stops at an entity's 10,001st dead letter that
+   * has not been {@linkplain #redeliverTo delivered again}.
+   *
+   * <p>The settings for tasks, such as {@link #inKeyOrder}, do not apply.
+   *
+   * @param id returns the id of a record's entity, of 1 to 1,024 characters
+   * @param command returns a new command for that entity
+   * @throws RuntimeFailure.Invalid if the entities are not stored
+   * @throws IllegalStateException if the group has a log for results
+   */
+  public <C> LogProcessor deliverTo(
+      EntityType<C, ?> entities,
+      Function<CommitLogRecord, String> id,
+      Function<CommitLogRecord, ? extends C> command) {
+    var route = new DeliveryRoute<>(this, entities, id, command);
+    return start(
+        new LogProcessor(this, (processor, _) -> DeliveryRun.deliver(processor, route), true));
+  }
+
+  /**
+   * Delivers the dead letters that {@link #deliverTo} has left in {@link #failuresTo} for this
+   * group and these entities. Each takes effect once, however often and by whomever this is called,
+   * and after the records that have passed it. A processor may be working meanwhile. The first ten
+   * letters that fail again are logged. Blocks, and reads the whole log of failures.
+   *
+   * <p>The functions get the original records. A letter goes to the entity that has rejected it, so
+   * {@code id} is only asked for those that had none. Once it has returned an id for one of these,
+   * later versions must return the same. An entity takes at most 10,000 of them.
+   *
+   * @throws RuntimeFailure if a store is unavailable; the call can then be repeated
+   * @throws IllegalStateException if the group has no log for failures, or has one for results
+   */
+  public <C> Redelivery redeliverTo(
+      EntityType<C, ?> entities,
+      Function<CommitLogRecord, String> id,
+      Function<CommitLogRecord, ? extends C> command) {
+    CommitLog letters =
+        failures.orElseThrow(
+            () -> new IllegalStateException("name the log of the dead letters with failuresTo"));
+    return new RedeliveryRun<>(new DeliveryRoute<>(this, entities, id, command)).run(letters);
+  }
+
+  private LogProcessor start(LogProcessor processor) {
     log.logs().add(processor);
     processor.start();
     return processor;

@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * Runs a computation for each record of a log, at least once: it reads ahead, runs the records on
  * the cluster, and appends and commits the results in order as they arrive. Thread-safe.
  *
+ * <p>The processor of {@link ConsumerGroup#deliverTo} delivers the records to entities instead. Of
+ * the following, only the next paragraph applies to it.
+ *
  * <p>Of several processors of one group, one works and the others stand by. It waits while the log
  * or the cluster is unavailable, and stops when it is closed or a record fails without a log for
  * failures.
@@ -53,8 +56,13 @@ public final class LogProcessor implements AutoCloseable {
   private static final Duration READ_WAIT = Duration.ofSeconds(5);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
+  /** What a processor does, from its group's offset on, for as long as it holds the lease. */
+  interface Work {
+    void run(LogProcessor processor, long offset) throws InterruptedException;
+  }
+
   private final ConsumerGroup group;
-  private final RecordTasks<?> tasks;
+  private final Work work;
   private final ProcessorWarnings warnings;
   private final LogClient client;
   private final GroupLease lease;
@@ -67,13 +75,21 @@ public final class LogProcessor implements AutoCloseable {
 
   private volatile boolean closed;
 
+  /** True if the work begins with a commit, which may set the group back. */
+  private final boolean checksOffset;
+
+  /** True while that commit is outstanding, so that the group's offset says nothing. */
+  private volatile boolean uncheckedOffset;
+
   // Used by the processor's thread only.
   private final String producer = UUID.randomUUID().toString();
   private final Map<String, Long> sequences = new HashMap<>();
 
-  LogProcessor(ConsumerGroup group, RecordTasks<?> tasks) {
+  LogProcessor(ConsumerGroup group, Work work, boolean checksOffset) {
     this.group = group;
-    this.tasks = tasks;
+    this.work = work;
+    this.checksOffset = checksOffset;
+    this.uncheckedOffset = checksOffset;
     this.client = group.log.logs().client();
     this.warnings = new ProcessorWarnings(group.log.name(), group.name, client.scheduler());
     this.lease = new GroupLease(group);
@@ -89,8 +105,9 @@ public final class LogProcessor implements AutoCloseable {
     try {
       while (!closed) {
         OptionalLong offset = retry(lease::acquire);
+        uncheckedOffset = checksOffset && offset.isPresent();
         if (offset.isPresent()) {
-          processFrom(offset.getAsLong());
+          work.run(this, offset.getAsLong());
         }
         Thread.sleep(PAUSE);
       }
@@ -109,7 +126,7 @@ public final class LogProcessor implements AutoCloseable {
   }
 
   /** Processes records for as long as this processor holds the lease. */
-  private void processFrom(long start) throws InterruptedException {
+  void processFrom(long start, RecordTasks<?> tasks) throws InterruptedException {
     for (long offset = start; !closed && lease.isHeld(); ) {
       LogCursor cursor = client.cursor(group.log.name(), OptionalLong.of(offset));
       Optional<LogFailure> unreadable =
@@ -122,7 +139,7 @@ public final class LogProcessor implements AutoCloseable {
   }
 
   /** Returns the offset of the oldest record if retention has passed the group. */
-  private long skipExpired(LogFailure failed, long offset) throws InterruptedException {
+  long skipExpired(LogFailure failed, long offset) throws InterruptedException {
     long first =
         failed.code() == Code.OUT_OF_RANGE
             ? retry(() -> Stages.join(client.describe(group.log.name()))).getFirst()
@@ -141,6 +158,21 @@ public final class LogProcessor implements AutoCloseable {
     return first;
   }
 
+  /** Returns the next records, or none after a wait. */
+  List<CommitLogRecord> read(LogCursor cursor, int max) throws InterruptedException {
+    return RecordConversion.recordsOf(
+        retry(() -> Stages.join(cursor.next(max, LogCursor.MAX_PAGE_BYTES, READ_WAIT))));
+  }
+
+  /** Waits until it is known whether the lease is held, and returns that. */
+  boolean confirmLease() throws InterruptedException {
+    return !closed && retry(lease::confirm);
+  }
+
+  ProcessorWarnings warnings() {
+    return warnings;
+  }
+
   /** Reads from a cursor, and takes outputs for as long as this processor holds the lease. */
   private final class LeasedLogs implements ProcessorRun.Logs {
 
@@ -152,8 +184,7 @@ public final class LogProcessor implements AutoCloseable {
 
     @Override
     public List<CommitLogRecord> read() throws InterruptedException {
-      return RecordConversion.recordsOf(
-          retry(() -> Stages.join(cursor.next(PAGE_RECORDS, LogCursor.MAX_PAGE_BYTES, READ_WAIT))));
+      return LogProcessor.this.read(cursor, PAGE_RECORDS);
     }
 
     @Override
@@ -163,7 +194,7 @@ public final class LogProcessor implements AutoCloseable {
 
     @Override
     public boolean confirmLease() throws InterruptedException {
-      return !closed && retry(lease::confirm);
+      return LogProcessor.this.confirmLease();
     }
 
     /** Appends outputs and commits their records, unless the lease is lost. */
@@ -183,7 +214,7 @@ public final class LogProcessor implements AutoCloseable {
   }
 
   /** Appends as an idempotent producer, so that a repeated request adds no duplicates. */
-  private void appendAll(Optional<CommitLog> target, List<LogProto.Record> records)
+  void appendAll(Optional<CommitLog> target, List<LogProto.Record> records)
       throws InterruptedException {
     for (int from = 0, to; from < records.size(); from = to) {
       var request = new AppendRequest();
@@ -201,16 +232,24 @@ public final class LogProcessor implements AutoCloseable {
     }
   }
 
-  private void commit(long offset) throws InterruptedException {
-    if (retry(() -> lease.commit(offset))) {
+  /** Commits an offset, or returns false if the lease is lost. */
+  boolean commit(long offset) throws InterruptedException {
+    boolean committed = retry(() -> lease.commit(offset));
+    if (committed) {
+      uncheckedOffset = false;
       CompletableFuture<Boolean> reached = progress;
       progress = new CompletableFuture<>();
       reached.complete(true);
     }
+    return committed;
   }
 
   /** Repeats an idempotent call for as long as the log is unavailable and this processor runs. */
-  private <T> T retry(Supplier<T> call) throws InterruptedException {
+  <T> T retry(Supplier<T> call) throws InterruptedException {
+    return retry("logs", call);
+  }
+
+  <T> T retry(String store, Supplier<T> call) throws InterruptedException {
     for (boolean first = true; ; first = false) {
       try {
         return call.get();
@@ -220,7 +259,7 @@ public final class LogProcessor implements AutoCloseable {
           throw failed;
         }
         if (first) {
-          LOG.warn("Group [{}] waits for its logs: {}", group.name, failed.getMessage());
+          LOG.warn("Group [{}] waits for its {}: {}", group.name, store, failed.getMessage());
         }
         Thread.sleep(PAUSE);
       }
@@ -252,7 +291,8 @@ public final class LogProcessor implements AutoCloseable {
       while (true) {
         CompletableFuture<Boolean> next = progress;
         boolean wasStopped = stopped.isDone();
-        if (retry(() -> Stages.join(client.describeGroup(log, group.name))).getOffset() >= end) {
+        if ((!uncheckedOffset || end == 0)
+            && retry(() -> Stages.join(client.describeGroup(log, group.name))).getOffset() >= end) {
           return;
         }
         if (wasStopped) {
