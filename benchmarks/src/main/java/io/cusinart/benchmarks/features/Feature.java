@@ -26,6 +26,7 @@ record Feature(String name, int size, Workload workload, Baseline baseline) {
             EntityFeatures.ALL,
             KvsFeatures.ALL,
             LogFeatures.ALL,
+            DeliveryFeatures.ALL,
             FileFeatures.ALL,
             CommandFeatures.ALL,
             TlsFeatures.ALL)
