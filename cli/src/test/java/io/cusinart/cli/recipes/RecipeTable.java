@@ -73,6 +73,10 @@ final class RecipeTable {
               prints("nothing is pending; total: 5000000")),
           row("Billing.java", killAt("Billing", "invoice", 2), ExamplePromises::billing),
           row(
+              "Metering.java",
+              killAt(ENTITIES, "apply", 4),
+              prints("100 meters, 3000 events, 13500 units")),
+          row(
               "ParameterServer.java",
               killAt("ParameterServer", "gradient", 200),
               ExamplePromises::parameterServer),
