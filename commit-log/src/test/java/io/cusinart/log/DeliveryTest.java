@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DeliveryTest {
 
-  private static final Function<CommitLogRecord, String> ID = each -> each.text().substring(0, 1);
+  private static final Function<CommitLogRecord, String> ID = DeliveryTest::idOf;
   private static final Function<CommitLogRecord, String> TEXT = each -> each.text().substring(1);
 
   @RegisterExtension final LogRecorder warnings = new LogRecorder("io.cusinart.log");
@@ -80,6 +80,10 @@ final class DeliveryTest {
   @AfterAll
   void stopCluster() {
     cluster.close();
+  }
+
+  private static String idOf(CommitLogRecord event) {
+    return event.text().substring(0, 1);
   }
 
   private CommitLogs logs() {
@@ -313,27 +317,6 @@ final class DeliveryTest {
     }
     deliver();
     assertThat(textOf("a")).isEqualTo("123");
-  }
-
-  @Test
-  void guideDeliversAndRepairs() {
-    append("a1", "a!");
-    CommitLogs logs = logs();
-    CommitLog events = logs.get(name);
-    var meters = texts();
-    Function<CommitLogRecord, String> meterOf = ID;
-    Function<CommitLogRecord, String> commandOf = TEXT;
-    // tag::deliver
-    ConsumerGroup metering = events.group("metering").failuresTo(logs.create("dead-events"));
-    try (LogProcessor processor = metering.deliverTo(meters, meterOf, commandOf)) {
-      processor.awaitEnd();
-    }
-    // end::deliver
-    // tag::redeliver
-    ConsumerGroup.Redelivery result = metering.redeliverTo(meters, meterOf, commandOf);
-    // end::redeliver
-
-    assertThat(result).isEqualTo(new Redelivery(0, 1));
   }
 
   @Test

@@ -84,8 +84,10 @@ final class DeliveryQueue<S extends Entity<S, C, R>, C, R> {
     if (!awaited && record.kind() == Kind.IN_ORDER && mark.hasRejected(record)) {
       reject(record, "it was rejected in an earlier attempt", !context.passesRejected());
     } else if (awaited && record.kind() == Kind.UNROUTED && mark.roomForAdopted() <= 0) {
-      String reason = "its entity has taken %s records that had no id at first, the limit";
-      reject(record, reason.formatted(DeliveryMark.MAX_OFFSETS), false);
+      String reason =
+          "its entity has taken %s records that had no id at first, the limit"
+              .formatted(DeliveryMark.MAX_OFFSETS);
+      reject(record, reason, false);
       return false;
     }
     return awaited;
