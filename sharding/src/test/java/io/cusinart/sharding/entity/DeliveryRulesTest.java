@@ -165,6 +165,22 @@ final class DeliveryRulesTest {
   }
 
   @Test
+  void recordThatARivalHasRejectedMeanwhileTakesNoEffect() {
+    long applied =
+        deliver(
+            List.of(inOrder(0, "a", "x")),
+            operation -> {
+              if (operation instanceof MarkedCommits) {
+                deliver(List.of(inOrder(0, "a", "!")));
+              }
+              return call(operation);
+            });
+
+    assertThat(applied).isZero();
+    assertThat(textOf("a")).isEmpty();
+  }
+
+  @Test
   void markDoesNotGrowWithTheRecords() {
     deliver(List.of(inOrder(100_000, "a", ".")));
     long bytes = table.sizeBytes();
