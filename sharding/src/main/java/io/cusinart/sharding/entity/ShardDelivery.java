@@ -72,10 +72,13 @@ final class ShardDelivery<S extends Entity<S, C, R>, C, R> {
   }
 
   /** Runs the records of the first entities, until their commits fill a message. */
+  @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted.
   private List<MarkedCommit> prepare(List<Marked> entities, Duration timeSlice) {
     var commits = new ArrayList<MarkedCommit>();
     int bytes = 0;
     for (int i = 0; i < entities.size() && bytes < EntityHost.MAX_MESSAGE_BYTES; i++) {
+      // A round may compute for seconds, and the node's other virtual threads need the carriers.
+      Thread.yield();
       Marked entity = entities.get(i);
       MarkedCommit commit = queueOf(entity.key()).prepare(entity, timeSlice).orElse(null);
       if (commit != null) {
