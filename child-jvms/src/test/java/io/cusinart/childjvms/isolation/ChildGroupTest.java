@@ -6,10 +6,12 @@ import io.cusinart.process.JavaCommand;
 import io.cusinart.process.JavaProcess;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
+@Tag("cluster")
 @EnabledOnOs({OS.LINUX, OS.MAC})
 final class ChildGroupTest {
 
