@@ -116,8 +116,9 @@ final class LineSocketTest {
   @ValueSource(ints = {1, 70_000})
   void bodyOfAnHttpRequestIsNotRead(int lengthOfPath) throws IOException {
     try (Socket client = connectTo(LineSocketTest::sendLengths)) {
-      String request = "POST /%s HTTP/1.1\r\nHost: 127.0.0.1:4051\r\n\r\nset page yes\n";
-      client.getOutputStream().write(request.formatted("a".repeat(lengthOfPath)).getBytes(UTF_8));
+      String path = "/" + "a".repeat(lengthOfPath);
+      String request = "POST " + path + " HTTP/1.1\r\nHost: 127.0.0.1:4051\r\n\r\nset page yes\n";
+      client.getOutputStream().write(request.getBytes(UTF_8));
       client.shutdownOutput();
 
       assertThat(readerOf(client).lines())
