@@ -79,7 +79,9 @@ final class IgnoredCommandsTest {
   void taskWaitsAtTheLimitOfOpenCommands() {
     long count = 3L * EntityClient.MAX_OPEN;
     DistributedComputation<String, Long> many =
-        (id, task) -> {
+        (prefix, task) -> {
+          // An attempt that times out on a busy machine is repeated.
+          String id = prefix + task.attempt();
           EntityType<Long, Long> sums = sums(task);
           for (int i = 0; i < count; i++) {
             var _ = sums.ask(id, 1L);
