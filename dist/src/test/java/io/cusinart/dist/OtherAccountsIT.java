@@ -196,12 +196,12 @@ final class OtherAccountsIT {
   @Test
   void overflowIdOfAUserNamespaceAdmitsNobody() throws IOException {
     write("cluster.toml", "node.allowed-accounts = [\"65534\"]\n");
-    assertThat(run(OWNER, 2, inNamespaceAs(0) + "node --config cluster.toml"))
+    assertThat(run(OWNER, 1, inNamespaceAs(0) + "node --name a --port 0 --config cluster.toml"))
         .contains("every account that it does not map");
 
     String address =
         installation
-            .shell(OWNER, inNamespaceAs(65_534) + "node --port 0")
+            .shell(OWNER, inNamespaceAs(65_534) + "node --name a --port 0")
             .awaitOutput("is up at (127[.\\d]+:\\d+)")
             .group(1);
 

@@ -1,6 +1,6 @@
 package io.cusinart.chat.clients;
 
-import io.cusinart.core.transport.security.HttpRefusal;
+import io.cusinart.core.support.text.HttpLines;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
@@ -26,7 +26,7 @@ final class ClientHandler extends SimpleChannelInboundHandler<String> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, String line) {
-    if (!hasLine && HttpRefusal.isRequest(line)) {
+    if (!hasLine && HttpLines.isRequest(line)) {
       isHttp = true;
       client.closeAfter("This port is for a chat client such as nc, not for HTTP.");
     }

@@ -1,6 +1,6 @@
 package io.cusinart.kvs.resp;
 
-import io.cusinart.core.transport.security.HttpRefusal;
+import io.cusinart.core.support.text.HttpLines;
 import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.DecimalText;
 import io.netty.buffer.ByteBuf;
@@ -148,7 +148,7 @@ final class RespDecoder extends ByteToMessageDecoder {
 
   /** Ends a connection that a web page has opened, whose body would otherwise run as commands. */
   private static void refuseHttp(byte[] line) {
-    if (HttpRefusal.isRequest(new String(line, StandardCharsets.ISO_8859_1).strip())) {
+    if (HttpLines.isRequest(new String(line, StandardCharsets.ISO_8859_1).strip())) {
       throw protocolError("this port is for Redis clients, not for HTTP");
     }
   }

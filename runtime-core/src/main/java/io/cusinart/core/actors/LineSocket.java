@@ -6,7 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.core.support.text.TextDecoder;
-import io.cusinart.core.transport.security.HttpRefusal;
+import io.cusinart.core.support.text.HttpLines;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -95,7 +95,7 @@ final class LineSocket implements LineConnection {
   }
 
   private @Nullable String unlessHttp(String line) {
-    if (!hasLine.getAndSet(true) && HttpRefusal.isRequest(line)) {
+    if (!hasLine.getAndSet(true) && HttpLines.isRequest(line)) {
       send("ERROR this port is not for HTTP");
       close();
       return null;

@@ -5,11 +5,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.util.regex.Pattern;
 
-/**
- * Recognizes clients of HTTP, and encodes the reply of an {@link AccountGuard} for them. Stateless.
- */
+/** Encodes the reply of an {@link AccountGuard} for a client of HTTP/1.1 or HTTP/2. Stateless. */
 public final class HttpRefusal {
 
   private static final String HTTP_2_PREFACE = "PRI ";
@@ -17,17 +14,7 @@ public final class HttpRefusal {
   private static final int GOAWAY = 7;
   private static final int INADEQUATE_SECURITY = 12;
 
-  private static final Pattern REQUEST = Pattern.compile("[A-Z]+ /\\S* HTTP/1\\.[01]|Host: \\S+");
-
   private HttpRefusal() {}
-
-  /**
-   * Tests if the first line that a port has accepted is one of an HTTP request, whose body a web
-   * page can fill with commands. The host comes first if the port has dropped an overlong line.
-   */
-  public static boolean isRequest(String line) {
-    return REQUEST.matcher(line).matches();
-  }
 
   /** Returns the status 403, or for HTTP/2 a GOAWAY frame, whose text gRPC clients report. */
   public static ByteBuf encode(ByteBuf request, String reason) {
