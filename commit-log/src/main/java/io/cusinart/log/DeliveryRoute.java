@@ -64,7 +64,7 @@ record DeliveryRoute<C>(
                 .formatted(MAX_ID_CHARS, found.length()));
       }
       return found;
-    } catch (Exception | Error thrown) {
+    } catch (Exception | Error thrown) { // from the program's code
       EntityDelivery.throwIfTransient(thrown);
       rejections.accept(
           new Rejection(record.offset(), thrown.toString(), group.failures.isEmpty()));

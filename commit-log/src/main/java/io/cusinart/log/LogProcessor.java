@@ -56,7 +56,7 @@ public final class LogProcessor implements AutoCloseable {
   private static final Duration READ_WAIT = Duration.ofSeconds(5);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-  /** What a processor does, from its group's offset on, for as long as it holds the lease. */
+  /** The work of a processor, from its group's offset on, for as long as it holds the lease. */
   interface Work {
     void run(LogProcessor processor, long offset) throws InterruptedException;
   }

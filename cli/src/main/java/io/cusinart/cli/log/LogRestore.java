@@ -37,7 +37,7 @@ final class LogRestore {
   private final Set<String> changed = new LinkedHashSet<>();
   private final Set<String> finished = new LinkedHashSet<>();
 
-  /** What to do if another producer has appended to a log. */
+  /** The advice if another producer has appended to a log. */
   private final String advice;
 
   private LogRestore(

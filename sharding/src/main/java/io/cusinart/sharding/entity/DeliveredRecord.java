@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  */
 public record DeliveredRecord<C>(Kind kind, long offset, String id, Supplier<C> command) {
 
-  /** What has happened to a record before. */
+  /** The earlier history of a record. */
   public enum Kind {
     /** It comes in the order of its source, perhaps not for the first time. */
     IN_ORDER,

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * How far a source has been delivered to a type of entities. It is stored with the entities, so it
+ * The position of a delivery from a source to a type of entities. The entities store it, so that it
  * stays true when they or the source are restored. Immutable; the component names are part of the
  * format.
  *

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 final class DeliveryQueue<S extends Entity<S, C, R>, C, R> {
 
   /**
-   * What the queues of one delivery share.
+   * The parts that the queues of one delivery share.
    *
    * @param passesRejected false if an entity takes no records after one that it has rejected
    * @param rejections called by several threads, and only when a rejection is final
