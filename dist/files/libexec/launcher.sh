@@ -390,6 +390,8 @@ exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
         ${node_flags[@]+"${node_flags[@]}"})
       # The patterns of the start stay interpreted, and so out of the type profiles of tasks.
       tuning+=('-XX:CompileCommand=CompileThresholdScaling,java.util.regex.*::*,10.0')
+      # The serial collector's loops have no safepoints, and so no lines for a profile.
+      tuning+=(-XX:+DebugNonSafepoints)
       # A crashed node whose report is stuck would stay for two minutes.
       tuning+=(-XX:ErrorLogTimeout=10)
       save_memory

@@ -32,6 +32,8 @@ public final class JvmTuning {
           "-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.15",
           // The patterns of the start stay interpreted, and so out of the type profiles of tasks.
           "-XX:CompileCommand=CompileThresholdScaling,java.util.regex.*::*,10.0",
+          // The serial collector's loops have no safepoints, and so no lines for a profile.
+          "-XX:+DebugNonSafepoints",
           // A crashed node whose report is stuck would stay for two minutes.
           "-XX:ErrorLogTimeout=10",
           // Relocation would make most pages of the AOT cache private to each node.

@@ -239,7 +239,7 @@ final class IsolationIT {
           programs.start("submit", "-Dcancel=" + directory, program(), "fail", "pause", "spin");
       ProcessHandle killed = childOf(program, "pausing", 1);
       up.awaitOutput("stack", "in child JVM " + killed.pid(), "Cases$Convert", "Cases.misbehave");
-      up.awaitOutput("status", "child JVMs on node-1: ", killed.pid() + " (192 MiB, t-");
+      up.awaitOutput("status", "child JVMs on node-1: ", killed.pid() + " (", " of 192 MiB, t-");
       String failure = up.run("replay").out().lines().toList().get(1);
       assertThat(programs.run(1, "replay", failure.substring(0, failure.indexOf(' '))))
           .contains("java.lang.ArithmeticException: / by zero");

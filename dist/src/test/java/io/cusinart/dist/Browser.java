@@ -23,6 +23,7 @@ import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
+import org.openqa.selenium.Keys;
 
 /** A headless Chromium from the {@code PATH}. Without one, the test is skipped. */
 final class Browser implements AutoCloseable {
@@ -130,6 +131,11 @@ final class Browser implements AutoCloseable {
             each instanceof StaleElementReferenceException
                 || each instanceof NoSuchElementException)
         .untilAsserted(() -> driver.findElement(By.xpath(xpath)).click());
+  }
+
+  /** Types a text into a field, and presses Enter. */
+  void enter(String id, String text) {
+    driver.findElement(By.id(id)).sendKeys(text, Keys.ENTER);
   }
 
   int count(String cssSelector) {

@@ -103,6 +103,9 @@ final class DashboardListsIT {
           timeOut(engine, Duration.ofSeconds(1));
           try (var account = engine.spawn(_ -> new Account(), ActorOptions.DEFAULT.withTimeout(patient))) {
             account.ask(Account::withdraw).exceptionally(_ -> 0).toCompletableFuture().join();
+            engine.submit(DistributedComputation.isolated((Order _, TaskContext _) -> {
+              throw new ArithmeticException("secret");
+            }), new Order(1, "secret"), Options.DEFAULT.withTimeout(patient)).outcome().toCompletableFuture().join();
             var isolated = DistributedComputation.isolated((String path, TaskContext _) -> await(path));
             var child = engine.submit(isolated, gate, Options.DEFAULT.withTimeout(patient));
             IntStream.range(0, 7).forEach(_ -> account.tell(_ -> await(gate)));
@@ -203,6 +206,8 @@ final class DashboardListsIT {
     browser.awaitText("failures", "late\\s+input 0: secret\\s+TimeoutException");
     browser.awaitText("failures", "calls of the actor Account\\s+IllegalStateException");
 
+    browser.awaitText("failures", "Order\\[number=1, note=secret]\\s+ArithmeticException");
+
     String replay = cusinart("replay --tls ca/debugger").awaitExit(0);
     assertThat(replay).contains("input 4007 of the job [orders " + MARKUP + "]: Order[number=4007");
     assertThat(replay.lines().filter(each -> each.startsWith("t-")))
@@ -240,6 +245,11 @@ final class DashboardListsIT {
         .doesNotContain("Timeout", "incomplete");
     browser.awaitText("job-slowest", "input 77\\s");
     browser.saveScreenshots("job");
+    String title = browser.textOf("panel-title");
+    browser.click("//button[@id='panel-close']");
+
+    browser.enter("find-id", title.replace("Job ", ""));
+    browser.awaitText("panel-title", title);
     browser.click("//button[@id='panel-close']");
   }
 
@@ -247,10 +257,10 @@ final class DashboardListsIT {
   @Order(4)
   void thePageShowsActorsWithTheirQueuedCallsAndChildJvms() {
     browser.awaitText("actors", "Account\\s+node-\\d\\s+1\\s+7\\s+dev");
-    browser.awaitText("children", "node-\\d\\s+\\d+\\s+[0-9.]+ [MG]iB\\s+t-");
+    browser.awaitText("children", "node-\\d\\s+\\d+\\s+[0-9.]+ MiB of [0-9.]+ [MG]iB\\s+t-");
 
     browser.click("//div[@id='children']//a");
-    browser.awaitText("panel-body", "running lambda in Lists\\s");
+    browser.awaitText("panel-body", "(?s)running lambda in Lists\\s.* so far");
     assertThat(browser.errors()).isEmpty();
   }
 
@@ -270,7 +280,7 @@ final class DashboardListsIT {
     observer.awaitText("panel-body", "(?s)IllegalArgumentException.*need the role debug.*Replay");
     observer.saveScreenshots("observer");
 
-    for (String route : List.of("overview", "trace", "task?id=" + task, "job?id=" + job)) {
+    for (String route : List.of("overview", "trace", "task?id=" + task, "job?id=" + job, "failures?job=" + job)) {
       assertThat(observer.fetch("api/" + route)).contains("orders").doesNotContain("secret");
     }
     assertThat(observer.errors()).isEmpty();
@@ -302,6 +312,14 @@ final class DashboardListsIT {
     browser.open(url);
     browser.awaitText(
         "failures", "The list is incomplete: it has the latest 300 of 41\\d failures");
+    browser.click("//div[@id='jobs']//a[. = '400']");
+    browser.awaitText("job-download", "Download");
+    String link = browser.evaluate("return document.getElementById('job-download').href;");
+    JsonNode all = new ObjectMapper().readTree(browser.fetch(link));
+    assertThat(all.path("failures").findValuesAsText("name")).hasSize(400).doesNotHaveDuplicates();
+    assertThat(all.path("incomplete")).isEmpty();
+    browser.click("//button[@id='panel-close']");
+
     browser.click("//div[@id='jobs']//a[. = '10']");
     assertThat(browser.awaitText("job-failures", "input 4005")).doesNotContain("input 1399");
     browser.click("//div[@id='job-failures']//tr[contains(., 'input 4005')]//a");

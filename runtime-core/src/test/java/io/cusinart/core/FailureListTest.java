@@ -88,7 +88,7 @@ final class FailureListTest {
   }
 
   private List<FailedTask> failuresOf(@Nullable String job) {
-    var query = new FailurePage.Query(null, 0, job);
+    var query = new FailurePage.Query(null, 0, job, 0);
     return ask(ReplayCommands.SERVICE, ReplayCommands.PAGE, query, FailurePage.class).failures();
   }
 
@@ -126,7 +126,7 @@ final class FailureListTest {
 
     assertThatThrownBy(node.engine().submit(failing, new Stuck())::join)
         .isInstanceOf(RuntimeFailure.ComputationFailed.class);
-    assertThat(failuresOf(null).getFirst().input().text()).endsWith(" bytes");
+    assertThat(failuresOf(null).getFirst().input().text()).matches("\\(not shown: \\d+ bytes\\)");
   }
 
   @Test

@@ -107,8 +107,6 @@ record ChildCommandLine(NodeSettings worker, KernelServices node, ClassLoader lo
                 .withAotCache()
                 .plusJvmArgs(optionsFor(passed, socket.resolveSibling("options")))
                 .plusJvmArgs("-XX:+UseSerialGC", "-Xmx" + (heapBytes >> 20) + "m")
-                // That collector's loops have no safepoints, and so no lines for a profile.
-                .plusJvmArgs("-XX:+DebugNonSafepoints")
                 .plusJvmArgs(CommandJvm.crashReportOptions())
                 .plusJvmArgs(prepareReports())
                 .withArgs(socket.toString())

@@ -32,6 +32,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import java.util.concurrent.Future;
 
 /** One child JVM, as its worker sees it. It serves one build of one program. Thread-safe. */
 final class ChildJvm {
@@ -43,6 +44,7 @@ final class ChildJvm {
 
   private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration STACK_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration REPORT_TIMEOUT = Duration.ofMillis(500);
   private static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
   private static final String SOCKET = "link";
   private static final Logger LOG = LoggerFactory.getLogger(ChildJvm.class);
@@ -244,6 +246,7 @@ final class ChildJvm {
                       .array());
       case ChildMessage.Release(long id) -> shared.releaseFor(kind.program(), id);
       case ChildMessage.Decoded decoded -> pass(decoded.key(), message);
+      case ChildMessage.FailedInput failed -> pass(failed.key(), message);
       case ChildMessage.Waiting waiting -> pass(waiting.key(), message);
       case ChildMessage.Stored stored -> pass(stored.key(), message);
       case Reply reply -> handleReply(reply);
@@ -355,6 +358,20 @@ final class ChildJvm {
         .thenApply(bytes -> new String(bytes, StandardCharsets.UTF_8).lines().toList())
         .exceptionally(_ -> List.of("(the child JVM does not reply)"))
         .join();
+  }
+
+  /** Asks the child for the use of its heap. Completes normally, also without a reply. */
+  CompletableFuture<ChildReport.Child> describe() {
+    List<String> tasks = runs().stream().map(run -> run.running().id().toString()).toList();
+    CompletableFuture<Long> used =
+        ready.state() == Future.State.SUCCESS
+            ? ready
+                .resultNow()
+                .call(ChildMessage.GetUsedHeap::new, REPORT_TIMEOUT)
+                .thenApply(bytes -> ByteBuffer.wrap(bytes).getLong())
+                .exceptionally(_ -> 0L)
+            : CompletableFuture.completedFuture(0L);
+    return used.thenApply(bytes -> new ChildReport.Child(pid(), heapBytes, bytes, tasks));
   }
 
   /** Lets the child take no further task, and ends it if it has none. */

@@ -76,10 +76,11 @@ public final class ChildJvmPlugin implements NodePlugin {
             .register(
                 new PeerProtocol<>(ChildReport.SERVICE, CODEC, CODEC, PeerProtocol.Limits.DEFAULT),
                 PeerHandler.blocking((_, request) -> {
-                  if (!request.node().isEmpty()) {
-                    pool.makeRoom();
+                  if (request.node().isEmpty()) {
+                    return own.get();
                   }
-                  return own.get();
+                  pool.makeRoom();
+                  return new ChildReport(worker.name().value(), List.of());
                 }));
     client.complete(peers);
     var _ =

@@ -40,6 +40,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
+import java.nio.ByteBuffer;
+import io.cusinart.core.operator.debug.InputDescriber;
 
 /**
  * The main class of a child JVM. It runs the tasks of its worker in worker pools of its own, and
@@ -59,6 +61,7 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
   private final WorkerValues values = new WorkerValues();
   private final WorkerPools pools;
   private final ChildRecorder recorder;
+  private final InputDescriber inputs;
 
   private ChildMain(ChildLink link, ChildMessage.Setup setup) throws IOException {
     Config config =
@@ -88,6 +91,7 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
             new WorkerPools.NodeContext(
                 new NodeId(setup.node()), 1, own, services::engine, services::find, () -> this),
             settings.kernel().execution().withCpuThreads(MAX_THREADS));
+    this.inputs = new InputDescriber(own);
     this.recorder = new ChildRecorder(pools::attempts);
   }
 
@@ -124,6 +128,11 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
     if (message instanceof ChildMessage.GetStack(long call, AttemptKey key)) {
       var _ =
           link.send(new ChildMessage.Answer(call, stackOf(key).getBytes(StandardCharsets.UTF_8)));
+    } else if (message instanceof ChildMessage.GetUsedHeap(long call)) {
+      long used = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+      var _ =
+          link.send(
+              new ChildMessage.Answer(call, ByteBuffer.allocate(Long.BYTES).putLong(used).array()));
     } else if (message instanceof ChildMessage.SetRecordings(long call, List<String> folders)) {
       var _ =
           recorder
@@ -212,9 +221,10 @@ public final class ChildMain implements TaskScopes, TaskScope.Output {
         .join();
   }
 
+  /** The worker keeps the task when it gets the reply, but must not decode its input. */
   @Override
   public void recordFailure(TaskSnapshot task, Reply.Flaw flaw) {
-    // The worker keeps the task when it gets the reply.
+    link.send(new ChildMessage.FailedInput(task.request().key(), inputs.decode(task))).join();
   }
 
   @Override

@@ -36,6 +36,9 @@ sealed interface ChildMessage {
   /** Names the class that declares the computation of a task, and the name that it is shown by. */
   record Decoded(AttemptKey key, String type, String name) implements ChildMessage {}
 
+  /** Describes the input of a task that has thrown an exception, ahead of its reply. */
+  record FailedInput(AttemptKey key, String text) implements ChildMessage {}
+
   /** Says that a task has begun or ended to wait for its nested tasks. */
   record Waiting(AttemptKey key, boolean waiting) implements ChildMessage {}
 
@@ -50,6 +53,9 @@ sealed interface ChildMessage {
 
   /** Asks the child for the frames of a task, one in each line. */
   record GetStack(long call, AttemptKey key) implements ChildMessage {}
+
+  /** Asks the child how many bytes of its heap are used. Answered with eight bytes. */
+  record GetUsedHeap(long call) implements ChildMessage {}
 
   /** Names the folders of all recordings that the child must make. Answered without bytes. */
   record SetRecordings(long call, List<String> folders) implements ChildMessage {}

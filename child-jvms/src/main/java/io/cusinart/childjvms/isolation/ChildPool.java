@@ -21,6 +21,7 @@ import java.util.ServiceLoader;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The child JVMs of a worker. A task takes an idle child of its kind, or else waits for the next
@@ -231,14 +232,14 @@ final class ChildPool implements ChildJvms {
     notifyAll();
   }
 
-  synchronized List<ChildReport.Child> describe() {
-    return children.stream()
-        .filter(each -> each.pid() != 0)
-        .map(each ->
-            new ChildReport.Child(
-                each.pid(),
-                each.heapBytes,
-                each.runs().stream().map(run -> run.running().id().toString()).toList()))
-        .toList();
+  /** Asks all children at once, and blocks briefly. */
+  List<ChildReport.Child> describe() {
+    List<ChildJvm> started;
+    synchronized (this) {
+      started = children.stream().filter(each -> each.pid() != 0).toList();
+    }
+    List<CompletableFuture<ChildReport.Child>> reports =
+        started.stream().map(ChildJvm::describe).toList();
+    return reports.stream().map(CompletableFuture::join).toList();
   }
 }

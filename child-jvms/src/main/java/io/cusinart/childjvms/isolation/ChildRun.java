@@ -94,6 +94,7 @@ final class ChildRun {
       case Reply.Located place -> attempt.onLocated(place);
       case ChildMessage.Stored stored -> result.receive(stored.chunk());
       case ChildMessage.Decoded decoded -> onDecoded(decoded, own);
+      case ChildMessage.FailedInput failed -> attempt.onInputFailed(running().id(), failed.text());
       case ChildMessage.Waiting change -> {
         waiting = change.waiting();
         LockSupport.unpark(thread);

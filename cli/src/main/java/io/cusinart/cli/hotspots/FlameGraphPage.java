@@ -32,20 +32,30 @@ final class FlameGraphPage {
       """;
 
   private final FlameGraph graph =
-      new FlameGraph(new Arguments("--title", TITLE + ": your code is orange"));
+      new FlameGraph(new Arguments("--inverted", "--title", TITLE + ": your code is orange"));
   private final Map<String, Byte> types = new HashMap<>();
 
-  /** Adds a stack, which begins with its innermost frame. */
+  /**
+   * Adds a stack, which begins with its innermost frame. Omits the frames through which the runtime
+   * has called a program, so that the page opens on the program's code.
+   */
   void add(List<StackTraceElement> stack, long weight) {
+    List<String> all =
+        stack.reversed().stream()
+            .map(frame -> frame.getClassName() + "." + frame.getMethodName())
+            .toList();
+    List<String> ofProgram =
+        all.stream().dropWhile(name -> knownTypeOf(name) != Frame.TYPE_KERNEL).toList();
     var calls = new CallStack();
-    for (StackTraceElement frame : stack.reversed()) {
-      String name = frame.getClassName() + "." + frame.getMethodName();
+    for (String name : ofProgram.isEmpty() ? all : ofProgram) {
       // The library puts names into a script, and escapes only quotes.
-      calls.push(
-          name.replaceAll("[/!\\p{Cntrl}]", "?"),
-          types.computeIfAbsent(name, FlameGraphPage::typeOf));
+      calls.push(name.replaceAll("[/!\\p{Cntrl}]", "?"), knownTypeOf(name));
     }
     graph.addSample(calls, weight);
+  }
+
+  private byte knownTypeOf(String method) {
+    return types.computeIfAbsent(method, FlameGraphPage::typeOf);
   }
 
   private static byte typeOf(String method) {

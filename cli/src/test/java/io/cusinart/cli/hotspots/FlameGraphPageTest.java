@@ -27,9 +27,11 @@ final class FlameGraphPageTest {
     assertThat(page)
         .contains("<title>cusinart hotspots</title>", "Your program")
         .doesNotContain("Kernel");
+    assertThat(page).as("the root is at the top").contains("let inverted = true;");
+    assertThat(page).as("the runtime's call of the program").doesNotContain("execution.Worker");
     // The last three bits of a frame's key are its color.
     assertThat(Pattern.compile("(?m)^u\\((\\d+)").matcher(page).results())
         .extracting(each -> Integer.parseInt(each.group(1)) & 7)
-        .containsExactly(1, 5, 1);
+        .containsExactly(5, 1);
   }
 }

@@ -58,12 +58,13 @@ record Bar(
    */
   static Bar of(String node, TimelinePage.Span span, long now, @Nullable TraceReport report) {
     Predecessor repeats = null;
-    if (span.attempt() > 1) {
-      repeats = report == null ? Predecessor.UNKNOWN : Predecessor.of(span.attempt(), report);
+    int attempt = span.identity().attempt();
+    if (span.identity().mayRepeat()) {
+      repeats = report == null ? Predecessor.UNKNOWN : Predecessor.of(attempt, report);
     }
     return new Bar(
         node,
-        new Work(span.task(), span.attempt(), span.elements(), span.code()),
+        new Work(span.task(), attempt, span.elements(), span.code()),
         now - span.ageMicros() / 1_000,
         span.ranMicros() / 1_000.0,
         span.state().name().toLowerCase(Locale.ROOT),

@@ -216,10 +216,10 @@ final class ClusterPoller implements AutoCloseable {
       return;
     }
     long time = state.now();
-    // Only the submitter knows whether an earlier attempt has run or was just moved to this worker.
+    // Only the submitter knows where an earlier attempt has run.
     Stream<String> repeated =
         Stream.concat(page.running().stream(), page.ended().reversed().stream())
-            .filter(each -> each.attempt() > 1)
+            .filter(each -> each.identity().mayRepeat())
             .map(TimelinePage.Span::task);
     state.timelineReceived(worker.name(), page, time, lookup.reportsOf(repeated));
   }

@@ -122,6 +122,10 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
         String job = parseJobId(request.getParam("id", ""));
         replyWhenPolled(exchange, () -> jobs.describe(job, mayDebug));
       }
+      case "/api/failures" -> {
+        String job = parseJobId(request.getParam("job", ""));
+        replyWhenPolled(exchange, () -> jobs.listFailures(job, mayDebug));
+      }
       case "/api/trace" -> replyWithJson(exchange, this::trace);
       default ->
           assets

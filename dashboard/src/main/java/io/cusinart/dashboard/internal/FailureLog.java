@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The latest failures that the workers have listed, which outlast their workers here. Thread-safe.
  * Does no I/O.
- *
- * <p>Of the input of an isolated task, a failure shows only the size, unless the input consists of
- * types of the JDK.
  */
 final class FailureLog {
   static final int MAX_KEPT = 1_000;
@@ -47,7 +44,7 @@ final class FailureLog {
    */
   private record Source(FailurePage.Query next, String gap) {
     static final Source NEW =
-        new Source(new FailurePage.Query(null, 0, null), "has not replied yet");
+        new Source(new FailurePage.Query(null, 0, null, 0), "has not replied yet");
   }
 
   private final long started;
@@ -72,7 +69,7 @@ final class FailureLog {
     FailurePage.Query asked = nextQuery(worker);
     total += page.last() - (page.history().equals(asked.history()) ? asked.after() : 0);
     keep(page.failures());
-    var next = new FailurePage.Query(page.history(), page.last(), null);
+    var next = new FailurePage.Query(page.history(), page.last(), null, 0);
     sources.put(worker, new Source(next, ""));
   }
 
@@ -95,7 +92,7 @@ final class FailureLog {
     }
   }
 
-  private static Stream<FailedTask> merge(Stream<FailedTask> failures) {
+  static Stream<FailedTask> merge(Stream<FailedTask> failures) {
     return failures.distinct().sorted(NEWEST_FIRST);
   }
 
@@ -112,8 +109,12 @@ final class FailureLog {
   static List<FailedTask> rowsOf(Stream<FailedTask> failures, boolean mayDebug) {
     return merge(failures)
         .limit(FailurePage.MAX_FAILURES)
-        .map(each -> mayDebug ? each.shorten(MAX_ROW_CHARS, 0) : each.withoutUserData())
+        .map(each -> toRow(each, mayDebug))
         .toList();
+  }
+
+  static FailedTask toRow(FailedTask failure, boolean mayDebug) {
+    return mayDebug ? failure.shorten(MAX_ROW_CHARS, 0) : failure.withoutUserData();
   }
 
   /** Returns the list for a reader that has seen this version. */

@@ -14,9 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
 
 /** Collects the failures and the slowest inputs of a job. Thread-safe; methods block. */
 final class JobLookup {
+  /** Bounds the memory of one reply, which has up to a kilobyte for each failure. */
+  private static final int MAX_LISTED_FAILURES = 30_000;
 
   /**
    * The reply to {@code /api/job}.
@@ -34,10 +37,20 @@ final class JobLookup {
 
   /** An input with its duration, which is that so far if it is running. */
   record SlowInput(String node, String task, String input, double millis, boolean running) {
-    static SlowInput of(String node, InputTime time) {
-      return new SlowInput(node, time.task(), time.input(), time.micros() / 1_000.0, false);
+    static SlowInput of(String node, InputTime time, boolean running) {
+      return new SlowInput(node, time.task(), time.input(), time.micros() / 1_000.0, running);
     }
   }
+
+  /**
+   * The reply to {@code /api/failures}.
+   *
+   * @param incomplete the workers that may have further failures
+   * @param failures the latest ones first, without users' data unless the caller may see it
+   */
+  record Failures(String job, List<String> incomplete, List<FailedTask> failures) {}
+
+  private record WorkerList(List<FailedTask> rows, boolean complete) {}
 
   private record Answer(List<FailedTask> failures, List<SlowInput> slowest) {}
 
@@ -63,14 +76,46 @@ final class JobLookup {
         mayDebug);
   }
 
+  /** Returns all failures of a job that the workers still have, without their stack traces. */
+  Failures listFailures(String id, boolean mayDebug) {
+    List<NodeRow> workers = state.responsiveWorkers();
+    int share = MAX_LISTED_FAILURES / Math.max(1, workers.size());
+    Map<NodeRow, WorkerList> lists =
+        ParallelQueries.askAll(workers, worker -> listFailures(worker, id, share, mayDebug));
+    Stream<FailedTask> kept =
+        state.failures().ofJob(id).stream().map(each -> FailureLog.toRow(each, mayDebug));
+    Stream<FailedTask> listed = lists.values().stream().flatMap(each -> each.rows().stream());
+    return new Failures(
+        id,
+        state.workersExcept(
+            lists.keySet().stream().filter(each -> lists.get(each).complete()).toList()),
+        FailureLog.merge(Stream.concat(listed, kept)).toList());
+  }
+
+  private WorkerList listFailures(NodeRow worker, String id, int limit, boolean mayDebug)
+      throws QueryException {
+    var rows = new ArrayList<FailedTask>();
+    long before = 0;
+    FailurePage page;
+    do {
+      page = askForFailures(worker, id, before);
+      page.failures().forEach(each -> rows.add(FailureLog.toRow(each, mayDebug)));
+      before = page.oldest();
+    } while (page.isFull() && before > 0 && rows.size() < limit);
+    return new WorkerList(rows, !page.isFull());
+  }
+
+  private FailurePage askForFailures(NodeRow worker, String id, long before) throws QueryException {
+    return admin.query(
+        worker.address(),
+        ReplayCommands.SERVICE,
+        ReplayCommands.PAGE,
+        new FailurePage.Query(null, 0, id, before),
+        FailurePage.class);
+  }
+
   private Answer ask(NodeRow worker, String id) throws QueryException {
-    FailurePage page =
-        admin.query(
-            worker.address(),
-            ReplayCommands.SERVICE,
-            ReplayCommands.PAGE,
-            new FailurePage.Query(null, 0, id),
-            FailurePage.class);
+    FailurePage page = askForFailures(worker, id, 0);
     InputTime[] slowest =
         admin.query(
             worker.address(),
@@ -79,19 +124,16 @@ final class JobLookup {
             new TimelineCommand.Run(id),
             InputTime[].class);
     return new Answer(
-        page.failures(), Stream.of(slowest).map(it -> SlowInput.of(worker.name(), it)).toList());
+        page.failures(), Stream.of(slowest).map(it -> SlowInput.of(worker.name(), it, false)).toList());
   }
 
   /** The timeline adds short inputs, running ones, and those of workers that are gone. */
   private static Stream<SlowInput> inputOf(Bar bar, String job) {
     InputTime input = bar.input();
-    if (input == null || !input.jobId().equals(job)) {
+    if (input == null || input.micros() == 0 || !input.jobId().equals(job)) {
       return Stream.empty();
     }
-    if (bar.state().equals("running") && bar.work().elements() == 1) {
-      return Stream.of(new SlowInput(bar.node(), input.task(), input.input(), bar.millis(), true));
-    }
-    return input.micros() > 0 ? Stream.of(SlowInput.of(bar.node(), input)) : Stream.empty();
+    return Stream.of(SlowInput.of(bar.node(), input, bar.state().equals("running")));
   }
 
   /** An input with several attempts is listed with the longest one. */

@@ -1,6 +1,6 @@
 // The tables of actors and of child JVMs. A cluster that has none shows no table.
 
-import { taskLink } from "./dom.js";
+import { progress, taskLink } from "./dom.js";
 import { bytes, count } from "./format.js";
 import { limitedTable } from "./tables.js";
 
@@ -17,6 +17,10 @@ export function actors(list) {
   ], list, "");
 }
 
+function heap({ usedHeapBytes: used, heapBytes: limit }) {
+  return used > 0 ? [progress(used, limit), `${bytes(used)} of ${bytes(limit)}`] : `at most ${bytes(limit)}`;
+}
+
 export function children(reports) {
   const rows = (reports ?? []).flatMap((report) => report.children.map((child) => ({ ...child, node: report.node })));
   if (rows.length === 0) {
@@ -25,7 +29,7 @@ export function children(reports) {
   return limitedTable([
     ["Child JVM of", (child) => child.node],
     ["Process", (child) => `${child.pid}`, "number"],
-    ["Maximum heap", (child) => bytes(child.heapBytes), "number"],
+    ["Heap", heap],
     ["Tasks", (child) => (child.tasks.length > 0 ? child.tasks.flatMap((task) => [taskLink(task), " "]) : "idle"), "text"],
   ], rows, "");
 }

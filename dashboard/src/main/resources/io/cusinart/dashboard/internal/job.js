@@ -3,7 +3,7 @@
 import { element, heading, note, taskLink, warning } from "./dom.js";
 import { DEBUG_ONLY, failureTable } from "./failures.js";
 import { count, duration } from "./format.js";
-import { limitedTable, MAX_ROWS, stateBadge } from "./tables.js";
+import { limitedTable, MAX_ROWS, stateBadge, UNKNOWN_JOB } from "./tables.js";
 
 /** Explains why the list has fewer inputs than the job counts as failed. */
 function unlisted({ job, failures }) {
@@ -21,15 +21,22 @@ function progress({ state, name, inputs, submitter }) {
   return [
     element("p", {}, stateBadge(state), " ", element("strong", {}, name)),
     note(`Done: ${count(inputs.done)}${total}. Failed: ${count(inputs.failed)}. Submitted by ${submitter}.`),
+    state === "unknown" ? note(UNKNOWN_JOB) : null,
   ];
 }
 
-export function describeJob(details) {
+function download(id) {
+  const link = { id: "job-download", href: `api/failures?job=${encodeURIComponent(id)}`, download: `cusinart-failures-${id}.json` };
+  return element("p", {}, element("a", link, "Download all failures that the workers still have"));
+}
+
+export function describeJob(details, id) {
   const { job, failures, slowest, silent, mayDebug } = details;
   return [
     ...(job ? progress(job) : [note("No worker that replies lists this job.")]),
     silent.length > 0 ? warning(`The lists may lack inputs of workers that do not reply: ${silent.join(", ")}.`) : null,
     heading("Failures"),
+    failures.length > 0 ? download(id) : null,
     element("div", { id: "job-failures", class: "scroll" },
       unlisted(details),
       mayDebug || failures.length === 0 ? null : note(DEBUG_ONLY),
@@ -41,6 +48,6 @@ export function describeJob(details) {
       ["Worker", (each) => each.node],
       ["Task", (each) => taskLink(each.task)],
     ], slowest, "No time of an input is known.")),
-    slowest.length > 0 ? note("Of a batch, only the slowest input is listed.") : null,
+    slowest.length > 0 ? note("Of a batch, only one input is listed: the one that runs now, or else the slowest.") : null,
   ];
 }

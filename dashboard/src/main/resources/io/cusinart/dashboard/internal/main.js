@@ -82,13 +82,14 @@ function render() {
   update(byId("failures"), failures({ ...latest.failures, rows: kept.failures }, lanes.length > 0));
   update(byId("redispatches"),
     redispatches([...kept.bars, ...lanes.flatMap((lane) => lane.running)], incompleteLanes(lanes, now - RETENTION_MILLIS)));
-  update(byId("actors"), tables.topic(topics.actors, now, actors));
-  update(byId("children"), tables.topic(topics.children, now, children));
+  const showTopic = (name, content) => update(byId(name), tables.topic(name, topics[name], now, content));
+  showTopic("actors", actors);
+  showTopic("children", children);
   update(byId("events"), tables.events(kept.events));
   for (const name of ["jobs", "programs", "sharedResults", "healing", "shards", "logs", "files"]) {
-    update(byId(name), tables.topic(topics[name], now, tables[name]));
+    showTopic(name, tables[name]);
   }
-  update(byId("state"), tables.topic(topics.state, now, (usages) => tables.replicatedState(usages, cluster, lanes)));
+  showTopic("state", (usages) => tables.replicatedState(usages, cluster, lanes));
   revealServices(topics);
 }
 

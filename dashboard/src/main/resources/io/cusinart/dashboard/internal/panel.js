@@ -16,7 +16,7 @@ function subjectOf(fragment) {
   const job = fragment.match(/^job-(.*)/)?.[1];
   return job === undefined
     ? { title: `Task ${fragment}`, path: `api/task?id=${encodeURIComponent(fragment)}`, describe: describeTask }
-    : { title: `Job ${job}`, path: `api/job?id=${encodeURIComponent(job)}`, describe: describeJob };
+    : { title: `Job ${job}`, path: `api/job?id=${encodeURIComponent(job)}`, describe: (details) => describeJob(details, job) };
 }
 
 async function show() {
@@ -56,7 +56,7 @@ export function startPanel() {
   byId("panel-close").addEventListener("click", close);
   byId("find").addEventListener("submit", (event) => {
     event.preventDefault();
-    location.hash = byId("find-id").value.trim();
+    location.hash = byId("find-id").value.trim().replace(/^(?:job[ -])?([0-9a-f]{8})$/i, (_, job) => `job-${job.toLowerCase()}`);
   });
   show();
 }

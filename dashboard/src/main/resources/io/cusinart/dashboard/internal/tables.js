@@ -9,6 +9,13 @@ const MAX_TOPIC_AGE_MILLIS = 8_000;
 const GOOD = ["up", "finished", "completed"];
 const BAD = ["suspected", "down", "removed", "failed", "lost", "full", "no reply"];
 const NEUTRAL = ["running", "not ended", "left", "cancelled"];
+const TOPIC_TITLES = {
+  jobs: "Jobs", programs: "Programs", actors: "Actors", children: "Child JVMs", sharedResults: "Shared results",
+  healing: "Self-healing", state: "Replicated state", shards: "Shards", logs: "Logs", files: "File storage",
+};
+
+export const UNKNOWN_JOB = "The state \"unknown\" means that the job's program has stopped reporting: it was killed, " +
+  "or has lost its connection. The counts are the last ones that it has sent.";
 
 export function stateBadge(state) {
   if (NEUTRAL.includes(state)) {
@@ -26,13 +33,13 @@ export function limitedTable(columns, rows, whenEmpty) {
 }
 
 /** Renders the data of a topic, with a warning if it is incomplete or old. */
-export function topic(latest, now, render) {
+export function topic(name, latest, now, render) {
   if (!latest) {
-    return [note("Waiting for data.")];
+    return [note(`${TOPIC_TITLES[name]}: waiting for data.`)];
   }
   const age = now - latest.updated;
-  const problem = age > MAX_TOPIC_AGE_MILLIS ? `Not updated for ${duration(age)}.` : latest.problem;
-  const alert = problem ? element("span", { class: "note bad" }, problem) : null;
+  const problem = age > MAX_TOPIC_AGE_MILLIS ? `not updated for ${duration(age)}.` : latest.problem;
+  const alert = problem ? element("span", { class: "note bad" }, `${TOPIC_TITLES[name]}: ${problem} `) : null;
   return [alert, ...(latest.problem && latest.data === null ? [] : render(latest.data))];
 }
 
@@ -127,7 +134,8 @@ export function jobs(list) {
       : [progress(inputs.done + inputs.failed, inputs.total), `${count(inputs.done)} of ${count(inputs.total)}`];
   const failed = ({ id, inputs }) => (inputs.failed > 0 ? jobLink(id, element("span", { class: "bad" }, count(inputs.failed))) : "0");
   const older = list.length >= JOBS_OF_A_WORKER ? warning(`Earlier jobs may be missing, because a worker keeps ${JOBS_OF_A_WORKER}.`) : null;
-  return [older, ...limitedTable([
+  const unknown = list.some((job) => job.state === "unknown") ? note(UNKNOWN_JOB) : null;
+  return [older, unknown, ...limitedTable([
     ["Job", (job) => jobLink(job.id, job.name), "text"],
     ["State", (job) => stateBadge(job.state)],
     ["Done", done],

@@ -27,12 +27,14 @@ function attempts(details, failed, batch) {
   const hasFailed = (number, node) => failed?.attempt === number && failed.node === node;
   if (report && report.attempts.length > 0) {
     const known = (micros) => (micros > 0 ? duration(micros / 1_000) : "–");
+    const runs = (each) => bars.find((bar) => bar.attempt === each.number && bar.node === each.node && bar.state === "running");
+    const ran = (each) => (runs(each) ? `${duration(runs(each).millis)} so far` : known(each.ranMicros));
     const end = (each) => (hasFailed(each.number, each.node) ? "failed" : each.end === "open" ? "not ended" : each.end);
     return table([
       ["Attempt", (each) => each.number],
       ["Worker", (each) => each.node, "text"],
       [batch ? "Batch queued" : "Queued", (each) => known(each.queuedMicros), "number"],
-      [batch ? "Batch ran" : "Ran", (each) => known(each.ranMicros), "number"],
+      [batch ? "Batch ran" : "Ran", ran, "number"],
       ["End", (each) => stateBadge(end(each))],
     ], [...report.attempts, ...retriesOf(details, failed).map((bar) =>
       ({ number: bar.attempt, node: bar.node, ranMicros: bar.millis * 1_000, end: bar.state }))]);
@@ -47,7 +49,7 @@ function attempts(details, failed, batch) {
     ["Attempt", (bar) => bar.attempt],
     ["Worker", (bar) => bar.node, "text"],
     ["Started", (bar) => clock(bar.start)],
-    [batch ? "Batch ran" : "Ran", (bar) => duration(bar.millis), "number"],
+    [batch ? "Batch ran" : "Ran", (bar) => duration(bar.millis) + (bar.state === "running" ? " so far" : ""), "number"],
     ["End", (bar) => (hasFailed(bar.attempt, bar.node) ? stateBadge("failed") : (batch ? "batch " : "") + outcome(bar)), "text"],
   ], bars);
 }
@@ -93,7 +95,8 @@ function replay(details, failed) {
 function inputs({ task, input, failure }, bar, failed) {
   const { job, jobId, name } = failure?.input.job ? failure.input : { ...input, name: input?.input };
   const place = job ? element("strong", {}, `${name} of the job `, jobId ? jobLink(jobId, job) : job) : null;
-  const ran = input?.micros > 0 ? `ran ${duration(input.micros / 1_000)}` : "";
+  const soFar = bar?.state === "running" && bar.input?.task === task ? " so far" : "";
+  const ran = input?.micros > 0 ? `ran ${duration(input.micros / 1_000)}${soFar}` : "";
   const other = !failed && bar?.input && bar.input.task !== task;
   return [
     place || ran ? element("p", { id: "task-input" }, place, place && ran ? ", " : "", ran) : null,

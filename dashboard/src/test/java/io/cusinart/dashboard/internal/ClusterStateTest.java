@@ -43,8 +43,12 @@ final class ClusterStateTest {
   }
 
   private static Span span(String task, int attempt, State state) {
+    return span(new TimelinePage.Identity(task, attempt, false), state);
+  }
+
+  private static Span span(TimelinePage.Identity identity, State state) {
     return new Span(
-        task, attempt, 3, new TimelinePage.Code("Work", 0, false), 500_000, 200_000, state, null);
+        identity, 3, new TimelinePage.Code("Work", 0, false), 500_000, 200_000, state, null);
   }
 
   /** Lets a second pass, and then delivers a reply of the worker "a". */
@@ -96,6 +100,17 @@ final class ClusterStateTest {
         .extracting(each -> each.work().task(), Bar::start, Bar::state)
         .containsExactly(tuple("t-1-1", 1_000_500L, "lost"));
     assertThat(state.members()).extracting(NodeRow::state).containsExactly("up");
+  }
+
+  @Test
+  void anAttemptIsNoRepeatIfTheEarlierOnesHaveNotStarted() {
+    Span moved = span(new TimelinePage.Identity("t-1-1", 2, true), State.COMPLETED);
+    reply("first", 2, List.of(moved, span("t-1-7", 2, State.COMPLETED)));
+
+    assertThat(state.timeline())
+        .filteredOn(each -> each.repeats() != null)
+        .extracting(each -> each.work().task())
+        .containsExactly("t-1-7");
   }
 
   @Test

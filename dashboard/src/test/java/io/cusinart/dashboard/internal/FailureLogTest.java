@@ -24,7 +24,7 @@ final class FailureLogTest {
   private void receive(String history, int from, int last) {
     List<FailedTask> failures =
         IntStream.rangeClosed(from, last).mapToObj(FailureLogTest::failure).toList();
-    log.pageReceived("a", new FailurePage(history, last, failures.reversed()));
+    log.pageReceived("a", new FailurePage(history, last, failures.reversed(), 0));
   }
 
   private FailureLog.View view() {
@@ -36,7 +36,7 @@ final class FailureLogTest {
     assertThat(view().gaps()).containsExactly("a has not replied yet");
     receive("first", 1, 2);
     receive("first", 3, 3);
-    log.pageReceived("a", new FailurePage("second", 1, List.of(failure(9))));
+    log.pageReceived("a", new FailurePage("second", 1, List.of(failure(9)), 1));
 
     assertThat(view().rows())
         .extracting(each -> each.summary().task())

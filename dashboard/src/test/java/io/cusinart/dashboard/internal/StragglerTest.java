@@ -82,6 +82,17 @@ final class StragglerTest {
                 }));
   }
 
+  private static void awaitAsSlowestInput(Dashboard dashboard, String task) throws IOException {
+    String job = get(dashboard, "api/task?id=" + task).at("/input/jobId").asText();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> {
+          JsonNode slowest = get(dashboard, "api/job?id=" + job).at("/slowest/0");
+          assertThat(slowest.path("input").asText()).isEqualTo("input 3217");
+          assertThat(slowest.path("running").asBoolean()).isTrue();
+        });
+  }
+
   @Test
   void theStragglerIsNamedWhileItRunsAndAfterItsProgramHasExited() throws IOException {
     try (var worker = Cusinart.start(settings("worker"))) {
@@ -91,6 +102,7 @@ final class StragglerTest {
       try (var dashboard = dashboardOf(worker)) {
         String task = Stages.join(WAITING);
         awaitBar(dashboard, task, "running");
+        awaitAsSlowestInput(dashboard, task);
         GATE.complete(true);
         String recalled = Stages.join(ids).get(3_219);
         awaitBar(dashboard, task, "completed");

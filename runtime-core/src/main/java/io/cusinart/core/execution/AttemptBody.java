@@ -389,7 +389,8 @@ final class AttemptBody {
   TaskSnapshot snapshot(TaskId id, Payload input) {
     Class<?> type = computationClass;
     String name = declaredName().orElseGet(() -> type == null ? "" : RunningAttempt.nameOf(type));
-    var whole = new TaskSnapshot(id, task, name, type, input, build());
+    String text = isolated().flatMap(each -> each.textOf(id)).orElse(null);
+    var whole = new TaskSnapshot(id, task, name, type, input, text, build());
     return whole.isOfActor() ? whole.withoutReplay() : whole;
   }
 

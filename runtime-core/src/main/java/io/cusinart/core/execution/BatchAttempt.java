@@ -127,6 +127,7 @@ final class BatchAttempt {
         }
         sendIfDue(endNanos);
         startNanos = sentNanos - endNanos > 0 ? sentNanos : endNanos;
+        cursor.recordResumption(startNanos);
       }
     } catch (RuntimeFailure.Invalid damaged) {
       sendAll();

@@ -18,6 +18,7 @@ final class BatchCursor {
   private boolean deferring;
   private @Nullable IntConsumer deferredRecall;
   private volatile @Nullable Timed slowest;
+  private volatile long resumedNanos;
 
   BatchCursor(int elements) {
     this.limit = elements;
@@ -90,6 +91,16 @@ final class BatchCursor {
     if (before == null || nanos > before.nanos()) {
       slowest = new Timed(position, nanos);
     }
+  }
+
+  /** Records the time at which the batch goes on with its next element. */
+  void recordResumption(long nowNanos) {
+    resumedNanos = nowNanos;
+  }
+
+  /** Returns the time at which the running element has started, unless it is the first one. */
+  long resumedNanos() {
+    return resumedNanos;
   }
 
   /** Returns the slowest element that has ended, if one has. */

@@ -37,6 +37,11 @@ final class InputClock {
 
   /** Returns the time of all inputs, including the one that runs. */
   synchronized long read(long nowNanos) {
-    return endedNanos + Math.max(0, nowNanos - runningSince.orElse(nowNanos));
+    return endedNanos + readRunning(nowNanos);
+  }
+
+  /** Returns the time of the input that runs; 0 if none does. */
+  synchronized long readRunning(long nowNanos) {
+    return Math.max(0, nowNanos - runningSince.orElse(nowNanos));
   }
 }

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
 /**
  * Runs an attempt in {@link ChildJvms}, in place of its body. The worker decodes nothing, because
@@ -41,6 +42,7 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   private final @Nullable SuspectPolicy suspect;
   private volatile @Nullable Place place;
   private final InputClock inputClock = new InputClock();
+  private volatile Map<TaskId, String> failedInput = Map.of();
   private volatile boolean inChild;
   private volatile boolean delegated;
   private boolean beganInWorker;
@@ -114,6 +116,16 @@ final class IsolatedAttempt implements ChildJvms.Attempt {
   public void onDecoded(Class<?> type, String name) {
     attempt.body().setComputation(type, name);
     inputClock.start(System.nanoTime());
+  }
+
+  @Override
+  public void onInputFailed(TaskId failed, String text) {
+    failedInput = Map.of(failed, text);
+  }
+
+  /** Returns the text of an input, if it is the last one that a child has described. */
+  Optional<String> textOf(TaskId input) {
+    return Optional.ofNullable(failedInput.get(input));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.cusinart.core.submission.placement.FailureKind;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
+import io.cusinart.core.protocol.context.MovedHeader;
 
 /** A view of an attempt that waits or runs on this worker, for diagnosis. Thread-safe. */
 public final class RunningAttempt {
@@ -43,6 +44,11 @@ public final class RunningAttempt {
   /** Returns the incarnation of the program that the task belongs to. */
   public long program() {
     return attempt.program();
+  }
+
+  /** Tests if the task has earlier attempts, of which none has started. */
+  public boolean wasMoved() {
+    return MovedHeader.isIn(request().originOrNone().headers(), attempt.id());
   }
 
   /** Returns the class name of the computation. */
@@ -98,6 +104,16 @@ public final class RunningAttempt {
     return delegate()
         .map(each -> each.inputClock().read(nowNanos))
         .orElseGet(() -> nowNanos - startedNanos());
+  }
+
+  /** Returns the time so far of the input that runs. */
+  public long currentInputNanos(long nowNanos) {
+    Optional<InputClock> inChild = delegate().map(IsolatedAttempt::inputClock);
+    if (inChild.isPresent()) {
+      return inChild.get().readRunning(nowNanos);
+    }
+    return Math.max(
+        0, nowNanos - (startedInputs() > 1 ? attempt.cursor().resumedNanos() : startedNanos()));
   }
 
   private Optional<IsolatedAttempt> delegate() {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the name of the computation for people; empty if it has not been decoded
  * @param computation the class of the user's computation; null if the task cannot be replayed
  * @param input the encoded input of this task or element
+ * @param inputText the text of the input if a child JVM has sent one, and otherwise null
  * @param build the shipped build, or null for the worker's own classes
  */
 public record TaskSnapshot(
@@ -21,6 +22,7 @@ public record TaskSnapshot(
     String name,
     @Nullable Class<?> computation,
     Payload input,
+    @Nullable String inputText,
     TaskScope.@Nullable Build build) {
 
   /** Tests if the task creates or calls an actor, whose object only its worker has. */
@@ -29,6 +31,6 @@ public record TaskSnapshot(
   }
 
   TaskSnapshot withoutReplay() {
-    return new TaskSnapshot(id, request, name, null, input, build);
+    return new TaskSnapshot(id, request, name, null, input, inputText, build);
   }
 }

@@ -31,6 +31,7 @@ import java.util.concurrent.Flow;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import io.cusinart.core.protocol.context.MovedHeader;
 
 /**
  * A task without an outcome yet. Thread-safe: guarded by its own lock, and no thread holds the
@@ -313,8 +314,13 @@ public final class PendingTask {
         elements == null ? task.input() : TaskBatch.inputsOf(elements, task.input()),
         elements,
         depth,
-        origin,
+        attempt > 1 && machine.startedOrLost() == 1 ? markAsMoved(origin) : origin,
         task.cost().memoryBytes());
+  }
+
+  private Origin markAsMoved(@Nullable Origin origin) {
+    Origin base = Objects.requireNonNullElse(origin, Origin.NONE);
+    return base.withHeaders(MovedHeader.addTo(base.headers(), id));
   }
 
   synchronized void chargeAttempt(

@@ -63,7 +63,7 @@ final class CrashedInputsTest {
         .hasMessageEndingWith("input is [[1, 2]]");
     assertThatThrownBy(name(DIED, "a\n".repeat(99))::orThrow)
         .hasMessageEndingWith("[" + "a ".repeat(60) + "...]");
-    assertThatThrownBy(name(DIED, new Unprintable())::orThrow).hasMessageEndingWith(" bytes]");
+    assertThatThrownBy(name(DIED, new Unprintable())::orThrow).hasMessageEndingWith(" bytes)]");
   }
 
   @Test

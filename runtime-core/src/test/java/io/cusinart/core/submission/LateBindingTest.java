@@ -29,6 +29,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import io.cusinart.core.protocol.context.MovedHeader;
 
 /** Holding, dispatching and recalling tasks. */
 final class LateBindingTest extends SubmitterFixture {
@@ -248,6 +249,23 @@ final class LateBindingTest extends SubmitterFixture {
     tasks.attemptRecalled(new Reply.Recalled(queued, 0));
 
     assertThat(sent()).hasSize(3).endsWith(new AttemptKey(queued.task(), 2, B));
+    assertThat(requests(Request.RunTask.class))
+        .extracting(LateBindingTest::isMarkedAsMoved)
+        .containsExactly(false, false, true);
+  }
+
+  @Test
+  void theAttemptAfterALostOneIsNotMarkedAsMoved() {
+    workers(A);
+    submit(1, Options.DEFAULT);
+    workers(B);
+
+    assertThat(sent()).extracting(AttemptKey::number).containsExactly(1, 2);
+    assertThat(requests(Request.RunTask.class)).noneMatch(LateBindingTest::isMarkedAsMoved);
+  }
+
+  private static boolean isMarkedAsMoved(Request.RunTask task) {
+    return MovedHeader.isIn(task.originOrNone().headers(), task.key().task());
   }
 
   @Test

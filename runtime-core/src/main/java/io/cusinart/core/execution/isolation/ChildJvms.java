@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import io.cusinart.api.TaskId;
 
 /** The service of a worker that runs isolated tasks in other processes. Thread-safe. */
 public interface ChildJvms {
@@ -50,6 +51,9 @@ public interface ChildJvms {
 
     /** Records the class that declares the computation, which must not be initialized here. */
     void onDecoded(Class<?> type, String name);
+
+    /** Records the text of an input whose task is about to end with an exception. */
+    default void onInputFailed(TaskId task, String text) {}
 
     /** Handles the child's report of where the task is. */
     default void onLocated(Reply.Located place) {}

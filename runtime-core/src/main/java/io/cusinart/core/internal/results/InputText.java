@@ -33,6 +33,6 @@ public final class InputText {
 
   /** Returns the text that stands for an input which is not decoded. */
   public static String sizeOf(Payload input) {
-    return input.size() + " bytes";
+    return "(not shown: " + input.size() + " bytes)";
   }
 }

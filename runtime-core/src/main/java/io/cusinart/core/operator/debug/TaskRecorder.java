@@ -16,7 +16,6 @@ import io.cusinart.core.serialization.ComputationCopies;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.HealthIssue;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -39,7 +38,6 @@ public final class TaskRecorder {
   private static final int ENTRY_BYTES = 200;
   private static final int MAX_TASKS = 10_000;
   private static final int MAX_PAGED_CHARS = 2_000;
-  private static final Duration TEXT_TIMEOUT = Duration.ofSeconds(2);
   private static final byte[] NO_BYTES = {};
 
   private static final ClassValue<String> CLASS_HASHES =
@@ -101,7 +99,7 @@ public final class TaskRecorder {
 
   /** Creates the recorder of a worker. */
   public TaskRecorder(String node, UserObjectCodec own, Sources sources, long maxBytes) {
-    this.inputs = new InputDescriber(own, TEXT_TIMEOUT);
+    this.inputs = new InputDescriber(own);
     this.node = node;
     this.own = own;
     this.sources = sources;
@@ -284,15 +282,19 @@ public final class TaskRecorder {
   /** Returns the failures that a query selects. A number of another history selects all. */
   synchronized FailurePage page(FailurePage.Query query) {
     long after = history.equals(query.history()) ? query.after() : 0;
+    List<Entry> selected =
+        failed.sequencedValues().reversed().stream()
+            .dropWhile(each -> query.before() > 0 && each.number() >= query.before())
+            .takeWhile(each -> each.number() > after)
+            .filter(each -> query.job() == null || query.job().equals(each.failure().input().jobId()))
+            .limit(FailurePage.MAX_FAILURES)
+            .toList();
     return new FailurePage(
         history,
         last,
-        failed.sequencedValues().reversed().stream()
-            .takeWhile(each -> each.number() > after)
-            .map(Entry::failure)
-            .filter(each -> query.job() == null || query.job().equals(each.input().jobId()))
-            .limit(FailurePage.MAX_FAILURES)
-            .map(each -> each.shorten(MAX_PAGED_CHARS, MAX_PAGED_CHARS))
-            .toList());
+        selected.stream()
+            .map(each -> each.failure().shorten(MAX_PAGED_CHARS, MAX_PAGED_CHARS))
+            .toList(),
+        selected.isEmpty() ? 0 : selected.getLast().number());
   }
 }

@@ -89,7 +89,7 @@ public final class AttemptHistory {
     State state = stateOf(attempt, reply);
     boolean exceptional =
         state != State.COMPLETED
-            || attempt.request().key().number() > 1
+            || (attempt.request().key().number() > 1 && !attempt.wasMoved())
             || attempt.request().originOrNone().recomputation();
     boolean admitted = admit(exceptional, nowNanos - attempt.startedNanos(), nowNanos);
     if (admitted) {

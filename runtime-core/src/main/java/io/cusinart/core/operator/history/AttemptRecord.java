@@ -14,7 +14,7 @@ import java.util.zip.CRC32;
  * keeps no build loaded.
  */
 record AttemptRecord(
-    AttemptKey key,
+    TimelinePage.Identity identity,
     int elements,
     TimelinePage.Code code,
     long startNanos,
@@ -37,8 +37,9 @@ record AttemptRecord(
       };
 
   static AttemptRecord of(RunningAttempt attempt, TimelinePage.State state, long nowNanos) {
+    AttemptKey key = attempt.request().key();
     return new AttemptRecord(
-        attempt.request().key(),
+        new TimelinePage.Identity(key.task().toString(), key.number(), attempt.wasMoved()),
         attempt.request().count(),
         codeOf(attempt),
         attempt.startedNanos(),
@@ -46,7 +47,7 @@ record AttemptRecord(
         state,
         attempt.firstFailure(),
         state == TimelinePage.State.RUNNING
-            ? NotableInput.ofRunning(attempt)
+            ? NotableInput.ofRunning(attempt, nowNanos)
             : NotableInput.ofEnded(attempt, nowNanos));
   }
 
@@ -73,8 +74,7 @@ record AttemptRecord(
 
   TimelinePage.Span toSpan(long nowNanos) {
     return new TimelinePage.Span(
-        key.task().toString(),
-        key.number(),
+        identity,
         elements,
         code,
         Math.max(0, nowNanos - startNanos) / 1_000,

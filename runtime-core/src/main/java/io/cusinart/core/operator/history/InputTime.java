@@ -6,7 +6,7 @@ package io.cusinart.core.operator.history;
  * @param task the id of the input's own task, also if it has run in a batch
  * @param job the name of its job; empty if that is unknown, or there is none
  * @param input a name such as {@code input 7} or {@code partition 7}; empty without a job
- * @param micros 0 while the input runs
+ * @param micros its duration, which is that so far if it runs; 0 if it is unknown
  * @param jobId the id of its job; empty if that is unknown, or there is none
  */
 public record InputTime(String task, String job, String input, long micros, String jobId) {

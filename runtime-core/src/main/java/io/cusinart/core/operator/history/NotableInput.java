@@ -9,12 +9,12 @@ import java.util.Optional;
  * The input that stands for an attempt: the one that runs now, or else the slowest. Immutable.
  *
  * @param place empty if the task does not name a job
- * @param nanos 0 while the input runs
+ * @param nanos its duration, which is that so far if it runs
  */
 record NotableInput(TaskId task, Optional<JobInput> place, long nanos) {
 
-  static NotableInput ofRunning(RunningAttempt attempt) {
-    return of(attempt, attempt.currentTask(), 0);
+  static NotableInput ofRunning(RunningAttempt attempt, long nowNanos) {
+    return of(attempt, attempt.currentTask(), attempt.currentInputNanos(nowNanos));
   }
 
   static NotableInput ofEnded(RunningAttempt attempt, long nowNanos) {

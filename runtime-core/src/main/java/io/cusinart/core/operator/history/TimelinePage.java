@@ -44,16 +44,13 @@ public record TimelinePage(
   /**
    * One attempt of a task or of a batch.
    *
-   * @param task the id of the task, or the first id of the batch
-   * @param attempt the number of the attempt, from 1
    * @param elements the number of inputs
    * @param ageMicros the time since the attempt started
    * @param ranMicros its duration so far
    * @param failure the first exception; null if there was none
    */
   public record Span(
-      String task,
-      int attempt,
+      @JsonUnwrapped Identity identity,
       int elements,
       @JsonUnwrapped Code code,
       long ageMicros,
@@ -61,9 +58,29 @@ public record TimelinePage(
       State state,
       @Nullable Failure failure) {
 
+    /** Returns the id of the task, or the first id of the batch. */
+    public String task() {
+      return identity.task();
+    }
+
     /** Returns the text that identifies this attempt in a page. */
     public String key() {
-      return task + "/" + attempt;
+      return task() + "/" + identity.attempt();
+    }
+  }
+
+  /**
+   * The place of an attempt among those of its task.
+   *
+   * @param task the id of the task, or the first id of the batch
+   * @param attempt the number of the attempt, from 1
+   * @param moved whether there are earlier attempts, of which none has started
+   */
+  public record Identity(String task, int attempt, boolean moved) {
+
+    /** Tests if an earlier attempt may have run. */
+    public boolean mayRepeat() {
+      return attempt > 1 && !moved;
     }
   }
 

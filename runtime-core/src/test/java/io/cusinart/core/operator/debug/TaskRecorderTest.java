@@ -48,7 +48,7 @@ final class TaskRecorderTest {
             null,
             0,
             null);
-    recorder.recordFailure(new TaskSnapshot(id, request, "Work", getClass(), input, null), FLAW);
+    recorder.recordFailure(new TaskSnapshot(id, request, "Work", getClass(), input, null, null), FLAW);
     return id;
   }
 
@@ -66,14 +66,24 @@ final class TaskRecorderTest {
   @Test
   void aReaderGetsEachFailureOnceAndLearnsHowManyThereWere() {
     IntStream.range(0, 100).forEach(n -> fail(n, 10_000));
-    FailurePage first = recorder.page(new FailurePage.Query("of an earlier process", 99, null));
+    FailurePage first = recorder.page(new FailurePage.Query("of an earlier process", 99, null, 0));
     TaskId later = fail(100, 1);
 
     assertThat(first.last()).isEqualTo(100);
     assertThat(first.failures()).hasSize(7);
-    assertThat(recorder.page(new FailurePage.Query(first.history(), 100, null)).failures())
+    assertThat(recorder.page(new FailurePage.Query(first.history(), 100, null, 0)).failures())
         .extracting(each -> each.summary().task())
         .containsExactly(later.toString());
+  }
+
+  @Test
+  void aReaderCanAskForTheFailuresBeforeAPage() {
+    IntStream.range(0, 5).forEach(n -> fail(n, 1));
+    FailurePage all = recorder.page(new FailurePage.Query(null, 0, null, 0));
+    FailurePage earlier = recorder.page(new FailurePage.Query(null, 0, null, 3));
+
+    assertThat(all.oldest()).isEqualTo(1);
+    assertThat(earlier.failures()).isEqualTo(all.failures().subList(3, 5));
   }
 
   @Test

@@ -20,7 +20,7 @@ final class AttemptHistoryTest {
   private void add(long sequence) {
     history.add(
         new AttemptRecord(
-            new AttemptKey(new TaskId(1, sequence), 1, 2),
+            new TimelinePage.Identity(new TaskId(1, sequence).toString(), 1, false),
             1,
             CODE,
             1_000,
@@ -71,7 +71,7 @@ final class AttemptHistoryTest {
     assertThat(first.completeMicros()).isEqualTo(Long.MAX_VALUE);
     assertThat(first.ended())
         .containsExactly(
-            new TimelinePage.Span("t-1-1", 1, 1, CODE, 9, 3, TimelinePage.State.COMPLETED, null));
+            new TimelinePage.Span(new TimelinePage.Identity("t-1-1", 1, false), 1, CODE, 9, 3, TimelinePage.State.COMPLETED, null));
     assertThat(second.ended())
         .extracting(TimelinePage.Span::task)
         .containsExactly("t-1-2", "t-1-3");
