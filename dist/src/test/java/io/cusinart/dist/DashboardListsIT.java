@@ -280,7 +280,8 @@ final class DashboardListsIT {
     observer.awaitText("panel-body", "(?s)IllegalArgumentException.*need the role debug.*Replay");
     observer.saveScreenshots("observer");
 
-    for (String route : List.of("overview", "trace", "task?id=" + task, "job?id=" + job, "failures?job=" + job)) {
+    for (String route :
+        List.of("overview", "trace", "task?id=" + task, "job?id=" + job, "failures?job=" + job)) {
       assertThat(observer.fetch("api/" + route)).contains("orders").doesNotContain("secret");
     }
     assertThat(observer.errors()).isEmpty();

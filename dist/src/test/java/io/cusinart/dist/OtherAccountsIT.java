@@ -194,19 +194,47 @@ final class OtherAccountsIT {
   }
 
   @Test
-  void overflowIdOfAUserNamespaceAdmitsNobody() throws IOException {
+  void nodeUnderTheOverflowIdOfAUserNamespaceServesOnlyItsOwner() throws IOException {
     write("cluster.toml", "node.allowed-accounts = [\"65534\"]\n");
     assertThat(run(OWNER, 1, inNamespaceAs(0) + "node --name a --port 0 --config cluster.toml"))
         .contains("every account that it does not map");
 
+    Started up = installation.shell(OWNER, inNamespaceAs(65_534) + "up --nodes 1");
+    String dashboard = up.awaitOutput("dashboard at (\\S+)\n").group(1);
+    up.awaitOutput("(?s)private certificate.*is up;");
+    String address = firstNode().path("endpoints").path("node").asText();
+    String listed = run(OWNER, 0, "grep dashboard cusinart-data/cluster.json | cut -d'\"' -f4");
+
+    assertThat(run(STRANGER, 1, "cusinart status --at " + address)).contains("TLS");
+    assertThat(run(STRANGER, 0, "curl -si " + listed.strip() + "api/trace")).contains(" 403 ");
+    assertThat(run(OWNER, 0, "cusinart submit Twice.java " + address)).contains("twice: 42");
+    assertThat(run(OWNER, 0, "curl -si " + dashboard + "api/trace")).contains("200 OK", "node-1");
+  }
+
+  @Test
+  @Tag("long")
+  void nodeWithoutTheTablesOfSocketsServesOnlyItsOwner() throws IOException {
+    String hide = "for t in /proc/$$/net/tcp*; do mount --bind /dev/null $t; done; ";
+    String node =
+        "exec setpriv --reuid=%1$s --regid=%1$s --clear-groups cusinart node --name a --port 0"
+            .formatted(OWNER);
     String address =
         installation
-            .shell(OWNER, inNamespaceAs(65_534) + "node --name a --port 0")
+            .shell(0, "exec unshare -m bash -c '" + hide + node + "'")
             .awaitOutput("is up at (127[.\\d]+:\\d+)")
             .group(1);
 
-    assertThat(run(STRANGER, 1, "cusinart status --at " + address))
-        .contains("overflow ID", "node.allowed-accounts");
+    assertThat(run(STRANGER, 1, "cusinart status --at " + address)).contains("TLS");
+    assertThat(run(OWNER, 0, "cusinart status --at " + address)).contains("workers");
+
+    String plain =
+        installation
+            .shell(OWNER, "exec cusinart node --name b --port 0")
+            .awaitOutput("is up at (127[.\\d]+:\\d+)")
+            .group(1);
+    assertThat(run(OWNER, 0, "cusinart status --at " + plain))
+        .as("a node that does not use the certificate")
+        .contains("workers");
   }
 
   @Test

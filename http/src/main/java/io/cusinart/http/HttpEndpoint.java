@@ -2,6 +2,7 @@ package io.cusinart.http;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.transport.security.SharedPorts;
 import io.cusinart.core.transport.security.TlsIdentity;
 import io.cusinart.http.internal.ClientPort;
 import io.cusinart.http.internal.HttpClients;
@@ -125,6 +126,7 @@ public final class HttpEndpoint implements AutoCloseable {
       Binding binding,
       Function<Vertx, Handler<HttpServerRequest>> handlers) {
     InetAddress local = resolve(binding.section(), binding.host(), identity.isPresent());
+    SharedPorts.requireUnshared(local.getHostAddress(), binding.port());
     HttpServerOptions options = options().setHost(local.getHostAddress()).setPort(binding.port());
     identity.ifPresent(each -> useTls(options, each, binding.clients()));
     var clients = new HttpClients(limits, identity.isPresent());

@@ -1,6 +1,7 @@
 package io.cusinart.chat.clients;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.transport.security.SharedPorts;
 import io.cusinart.http.internal.ClientConnection;
 import io.cusinart.http.internal.ClientPort;
 import io.cusinart.http.internal.ExchangeState;
@@ -110,6 +111,7 @@ public final class ClientAcceptor implements AutoCloseable {
   }
 
   private Channel bind(String host, int port, Optional<Supplier<SSLEngine>> engines) {
+    SharedPorts.requireUnshared(host, port);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(connections.group())

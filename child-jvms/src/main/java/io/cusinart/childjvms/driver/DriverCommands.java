@@ -170,6 +170,7 @@ final class DriverCommands implements CallerHandler {
         command
             .caller()
             .filter(caller -> !(request.forwarded() && caller.may(Role.NODE)))
+            .filter(caller -> !caller.isOfOwner())
             .map(caller -> caller.name().value())
             .orElse(request.user());
     return ControlCharacters.mask(user.substring(0, Math.min(user.length(), MAX_USER_LENGTH)));

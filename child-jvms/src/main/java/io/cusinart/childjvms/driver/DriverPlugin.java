@@ -10,6 +10,8 @@ import io.cusinart.core.services.NodePlugin;
 import io.cusinart.core.settings.DataSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.storage.datadir.TemporaryDirectory;
+import io.cusinart.core.transport.security.AllowedAccounts;
+import io.cusinart.core.transport.security.OwnerCertificate;
 import io.cusinart.core.transport.security.TlsIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -147,7 +149,10 @@ public final class DriverPlugin implements NodePlugin {
   private synchronized DriverClient forwarder(KernelServices node) {
     if (forwarder == null) {
       forwarder =
-          new DriverClient(worker.kernel().transport(), node.findService(TlsIdentity.class));
+          new DriverClient(
+              worker.kernel().transport(),
+              node.findService(TlsIdentity.class)
+                  .or(() -> OwnerCertificate.inPlaceOf(AllowedAccounts.of(node))));
     }
     return forwarder;
   }

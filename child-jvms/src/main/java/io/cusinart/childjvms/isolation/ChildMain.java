@@ -13,6 +13,7 @@ import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.execution.TaskScopes;
 import io.cusinart.core.execution.TaskSnapshot;
 import io.cusinart.core.execution.WorkerPools;
+import io.cusinart.core.operator.debug.InputDescriber;
 import io.cusinart.core.operator.debug.StackCommands;
 import io.cusinart.core.operator.debug.TaskRecording;
 import io.cusinart.core.operator.debug.TaskStreams;
@@ -27,6 +28,7 @@ import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.core.support.exit.ChildProcesses;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -40,8 +42,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
-import java.nio.ByteBuffer;
-import io.cusinart.core.operator.debug.InputDescriber;
 
 /**
  * The main class of a child JVM. It runs the tasks of its worker in worker pools of its own, and

@@ -18,10 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * The child JVMs of a worker. A task takes an idle child of its kind, or else waits for the next

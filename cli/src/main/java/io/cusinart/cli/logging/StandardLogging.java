@@ -38,6 +38,8 @@ public final class StandardLogging extends ContextAwareBase implements Configura
   @Override
   public ExecutionStatus configure(LoggerContext logging) {
     logging.getLogger("org.apache.pekko").setLevel(level("cusinart.pekko.log.level", Level.ERROR));
+    // On macOS, Netty misses a native library for a resolver that Cusinart does not use.
+    logging.getLogger("io.netty.resolver.dns.DnsServerAddressStreamProviders").setLevel(Level.OFF);
     boolean json = "json".equalsIgnoreCase(System.getProperty(LogSettings.FORMAT));
     logging.putProperty(IN_USE, "true");
     logging.addTurboFilter(new TaskLogFilter());

@@ -406,10 +406,12 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     loop.run(() -> settings.out().accept(line));
   }
 
-  /** Adds the URL of the dashboard to {@code cluster.json}, then prints it. Does not block. */
-  void announceDashboard(String url) {
+  /**
+   * Adds the dashboard's public URL to {@code cluster.json}, then prints its URL. Does not block.
+   */
+  void announceDashboard(String url, String publicUrl) {
     loop.run(() -> {
-      dashboard = url;
+      dashboard = publicUrl;
       publish();
       settings.out().accept("dashboard at " + url);
     });

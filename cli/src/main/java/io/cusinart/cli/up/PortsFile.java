@@ -3,10 +3,12 @@ package io.cusinart.cli.up;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.core.storage.datadir.AtomicFile;
+import io.cusinart.core.transport.security.SharedPorts;
 import io.cusinart.process.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -119,6 +121,9 @@ final class PortsFile {
   }
 
   static boolean isFree(int port) {
+    if (SharedPorts.isShared(new InetSocketAddress("127.0.0.1", port))) {
+      return false;
+    }
     try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       return true;
     } catch (IOException _) {

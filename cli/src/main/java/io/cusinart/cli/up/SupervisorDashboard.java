@@ -32,7 +32,7 @@ final class SupervisorDashboard implements AutoCloseable {
   void start(DashboardSettings settings) {
     try {
       dashboard = bind(settings);
-      supervisor.announceDashboard(dashboard.url());
+      supervisor.announceDashboard(dashboard.url(), dashboard.publicUrl());
     } catch (RuntimeFailure failed) {
       supervisor.printLine("there is no dashboard: " + failed.getMessage());
     }

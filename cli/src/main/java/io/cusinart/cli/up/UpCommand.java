@@ -17,6 +17,8 @@ import io.cusinart.core.joining.client.ClusterFinder;
 import io.cusinart.core.joining.client.UpClusters;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.support.text.ShellWords;
+import io.cusinart.core.transport.security.AllowedAccounts;
+import io.cusinart.core.transport.security.OwnerCertificate;
 import io.cusinart.dashboard.internal.DashboardPlugin;
 import io.cusinart.dashboard.internal.DashboardSettings;
 import io.cusinart.healing.plan.HealingSettings;
@@ -251,6 +253,7 @@ public final class UpCommand implements Callable<Integer> {
         tls == null
             ? config.settingsOfChildren()
             : config.settingsOfChildren().withTls(tls.toString());
+    protectPorts(ofNodes);
     try (var relayed = new RelayedNodes(direct, ofNodes);
         var supervisor =
             LocalClusterSupervisor.start(
@@ -282,6 +285,17 @@ public final class UpCommand implements Callable<Integer> {
           new SupervisorDashboard(supervisor, ofNodes));
     }
     return ExitStatus.DONE;
+  }
+
+  /** Creates the user's certificate, if the nodes need it, before they all try to. */
+  private void protectPorts(NodeSettings ofNodes) {
+    if (!ofNodes.kernel().tls().enabled()
+        && OwnerCertificate.inPlaceOf(AllowedAccounts.of(ofNodes)).isPresent()) {
+      spec.commandLine()
+          .getOut()
+          .println(
+              "accounts cannot be checked here, so the nodes use your private certificate; the ports of services that need no password or key are open to every account");
+    }
   }
 
   private void warnIfCrowded(LocalClusterSupervisor supervisor, int count) {

@@ -2,6 +2,7 @@ package io.cusinart.dashboard.internal;
 
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.transport.security.AllowedAccounts;
+import io.cusinart.core.transport.security.OwnerCertificate;
 import io.cusinart.core.transport.security.TlsIdentity;
 import io.cusinart.http.HttpEndpoint;
 import io.cusinart.http.internal.AllowedHosts;
@@ -21,13 +22,20 @@ public final class Dashboard implements AutoCloseable {
   private final AdminClient admin;
   private final ClusterPoller poller;
   private final HttpEndpoint endpoint;
-  private final String url;
+  private final String origin;
+  private final SecretPath secret;
 
-  private Dashboard(AdminClient admin, ClusterPoller poller, HttpEndpoint endpoint, String url) {
+  private Dashboard(
+      AdminClient admin,
+      ClusterPoller poller,
+      HttpEndpoint endpoint,
+      String origin,
+      SecretPath secret) {
     this.admin = admin;
     this.poller = poller;
     this.endpoint = endpoint;
-    this.url = url;
+    this.origin = origin;
+    this.secret = secret;
   }
 
   /**
@@ -85,7 +93,9 @@ public final class Dashboard implements AutoCloseable {
         identity,
         seeds,
         limits,
-        new AdminClient(identity, UnaryOperator.identity()));
+        new AdminClient(
+            identity.or(() -> OwnerCertificate.inPlaceOf(limits.allowedAccounts())),
+            UnaryOperator.identity()));
   }
 
   private static Dashboard start(
@@ -101,6 +111,9 @@ public final class Dashboard implements AutoCloseable {
     var state = new ClusterState(ClusterState.monotonicClock());
     var lookup = new TaskLookup(admin, state, identity.isPresent());
     var poller = new ClusterPoller(admin, state, lookup, seeds);
+    boolean needsSecret = identity.isEmpty() && limits.allowedAccounts().cannotBeChecked();
+    SecretPath secret = needsSecret ? SecretPath.random() : SecretPath.NONE;
+    var jobs = new JobLookup(admin, state);
     HttpEndpoint endpoint;
     try {
       endpoint =
@@ -111,8 +124,10 @@ public final class Dashboard implements AutoCloseable {
                   DashboardSettings.SECTION,
                   settings.host(),
                   settings.port(),
-                  HttpEndpoint.Clients.CERTIFICATE),
-              _ -> new DashboardRoutes(hosts, state, lookup, new JobLookup(admin, state), poller));
+                  needsSecret
+                      ? HttpEndpoint.Clients.CHECKED_BY_SERVICE
+                      : HttpEndpoint.Clients.CERTIFICATE),
+              _ -> new DashboardRoutes(hosts, secret, state, lookup, jobs, poller));
     } catch (RuntimeException failed) {
       admin.close();
       throw failed;
@@ -121,7 +136,7 @@ public final class Dashboard implements AutoCloseable {
     String host = bound.getAddress().isAnyLocalAddress() ? ownHost : settings.host();
     String scheme = identity.isPresent() ? "https" : "http";
     return new Dashboard(
-        admin, poller, endpoint, scheme + "://" + new HostPort(host, bound.getPort()) + "/");
+        admin, poller, endpoint, scheme + "://" + new HostPort(host, bound.getPort()), secret);
   }
 
   /** Returns the address that was bound. */
@@ -129,9 +144,14 @@ public final class Dashboard implements AutoCloseable {
     return endpoint.address();
   }
 
-  /** Returns the address of the page. */
+  /** Returns the address of the page. It contains a secret where accounts cannot be checked. */
   public String url() {
-    return url;
+    return origin + secret.prefix() + "/";
+  }
+
+  /** Returns the address without a secret, for files that other accounts can read. */
+  public String publicUrl() {
+    return origin + "/";
   }
 
   /** Closes the port and the connections to the nodes. Blocks for a few seconds at most. */

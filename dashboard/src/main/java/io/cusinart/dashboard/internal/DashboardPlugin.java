@@ -9,6 +9,7 @@ import io.cusinart.core.transport.security.TlsIdentity;
 import io.cusinart.http.internal.ClientPort;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /** Serves the dashboard on a node that has {@code --service dashboard}. */
 public final class DashboardPlugin implements NodePlugin {
@@ -39,6 +40,10 @@ public final class DashboardPlugin implements NodePlugin {
             () -> List.of(address),
             ClientPort.of(node, NAME));
     var _ = node.beforeLeaving(dashboard::close);
+    if (!dashboard.url().equals(dashboard.publicUrl())) {
+      LoggerFactory.getLogger(DashboardPlugin.class)
+          .warn("Accounts cannot be checked here, so the dashboard is at {}", dashboard.url());
+    }
     node.publishAddress(NAME, dashboard.address());
   }
 }

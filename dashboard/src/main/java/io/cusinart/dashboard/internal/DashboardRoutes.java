@@ -42,6 +42,7 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
   private final Assets assets = new Assets();
   private final Semaphore replies = new Semaphore(MAX_CONCURRENT_REPLIES);
   private final AllowedHosts hosts;
+  private final SecretPath secret;
   private final ClusterState state;
   private final TaskLookup lookup;
   private final JobLookup jobs;
@@ -49,11 +50,13 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
 
   DashboardRoutes(
       AllowedHosts hosts,
+      SecretPath secret,
       ClusterState state,
       TaskLookup lookup,
       JobLookup jobs,
       ClusterPoller poller) {
     this.hosts = hosts;
+    this.secret = secret;
     this.state = state;
     this.lookup = lookup;
     this.jobs = jobs;
@@ -67,6 +70,7 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
     HostAndPort authority = request.authority();
     String host = authority == null ? "" : authority.host();
     Optional<String> missingRole = findMissingRole(request, Role.OBSERVE);
+    Optional<String> path = secret.remove(Objects.requireNonNullElse(request.path(), ""));
     if (!hosts.contains(host)) {
       refuse(
           exchange,
@@ -75,6 +79,8 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
               .formatted(HealthIssue.oneLine(host, 100)));
     } else if (missingRole.isPresent()) {
       refuse(exchange, 403, missingRole.get());
+    } else if (path.isEmpty()) {
+      refuse(exchange, 403, "the address lacks the secret; use the one that the start has printed");
     } else if (isCrossOrigin(request, String.valueOf(authority))) {
       refuse(exchange, 403, "pages of other sites may not read the dashboard");
     } else if (!request.method().equals(HttpMethod.GET)
@@ -83,7 +89,7 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
       refuse(exchange, 405, "the dashboard is read-only; use GET");
     } else {
       try {
-        route(exchange);
+        route(exchange, path.get());
       } catch (IllegalArgumentException malformed) {
         refuse(exchange, 400, String.valueOf(malformed.getMessage()));
       }
@@ -104,9 +110,8 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
     return origin != null && !origin.replaceFirst("^https?://", "").equalsIgnoreCase(authority);
   }
 
-  private void route(ClientExchange exchange) {
+  private void route(ClientExchange exchange, String path) {
     HttpServerRequest request = exchange.request();
-    String path = Objects.requireNonNullElse(request.path(), "");
     boolean mayDebug = findMissingRole(request, Role.DEBUG).isEmpty();
     switch (path) {
       case "/api/overview" -> {
@@ -201,6 +206,7 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
           .putHeader("Content-Security-Policy", POLICY)
           .putHeader("X-Content-Type-Options", "nosniff")
           .putHeader("Cross-Origin-Resource-Policy", "same-origin")
+          .putHeader("Referrer-Policy", "no-referrer")
           .putHeader("Cache-Control", "no-store");
       exchange.endOrRefuse(body);
     });

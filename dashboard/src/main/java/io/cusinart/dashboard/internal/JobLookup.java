@@ -8,13 +8,13 @@ import io.cusinart.core.operator.history.RunTimes;
 import io.cusinart.core.operator.history.TimelineCommand;
 import io.cusinart.core.submission.jobs.JobStatus;
 import io.cusinart.dashboard.internal.AdminClient.QueryException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
 
 /** Collects the failures and the slowest inputs of a job. Thread-safe; methods block. */
 final class JobLookup {
@@ -124,7 +124,8 @@ final class JobLookup {
             new TimelineCommand.Run(id),
             InputTime[].class);
     return new Answer(
-        page.failures(), Stream.of(slowest).map(it -> SlowInput.of(worker.name(), it, false)).toList());
+        page.failures(),
+        Stream.of(slowest).map(it -> SlowInput.of(worker.name(), it, false)).toList());
   }
 
   /** The timeline adds short inputs, running ones, and those of workers that are gone. */

@@ -73,6 +73,11 @@ public final class ClientPort {
     return new AccountGuard(allowed, reply);
   }
 
+  /** Returns the accounts that may use the port if it has no other authentication. */
+  public AllowedAccounts allowedAccounts() {
+    return allowed;
+  }
+
   /**
    * Begins to watch a new connection, and to count the output that its socket has not taken. At the
    * limit, it replaces an idle or stalled one. To be called on the channel's event loop.

@@ -2,6 +2,7 @@ package io.cusinart.kvs.resp;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.Metrics;
+import io.cusinart.core.transport.security.SharedPorts;
 import io.cusinart.http.internal.ClientConnection;
 import io.cusinart.http.internal.ClientPort;
 import io.cusinart.http.internal.ExchangeState;
@@ -166,6 +167,7 @@ public final class RespServer implements AutoCloseable {
   }
 
   private Channel bind(RespSettings settings) {
+    SharedPorts.requireUnshared(settings.host(), settings.port());
     var bootstrap = new ServerBootstrap();
     if (trustsClients()) {
       bootstrap.handler(

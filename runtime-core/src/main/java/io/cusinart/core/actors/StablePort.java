@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cusinart.api.NodeId;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Storage;
+import io.cusinart.core.transport.security.SharedPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -70,10 +71,10 @@ final class StablePort {
   }
 
   private static ServerSocket bindFirst(InetAddress host, List<Integer> ports) {
-    IOException last = new IOException("the highest port is " + MAX_PORT);
+    IOException last = new IOException("each is in use, or above " + MAX_PORT);
     for (int port : ports) {
       try {
-        if (port <= MAX_PORT) {
+        if (port <= MAX_PORT && !SharedPorts.isShared(new InetSocketAddress(host, port))) {
           return new ServerSocket(port, BACKLOG, host);
         }
       } catch (IOException failed) {

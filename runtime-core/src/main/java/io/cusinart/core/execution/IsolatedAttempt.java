@@ -18,11 +18,11 @@ import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.placement.FailureKind;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import java.util.Map;
 
 /**
  * Runs an attempt in {@link ChildJvms}, in place of its body. The worker decodes nothing, because

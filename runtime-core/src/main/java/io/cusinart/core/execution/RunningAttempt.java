@@ -6,13 +6,13 @@ import io.cusinart.core.execution.isolation.ChildJvms;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.protocol.context.JobInput;
+import io.cusinart.core.protocol.context.MovedHeader;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.placement.FailureKind;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
-import io.cusinart.core.protocol.context.MovedHeader;
 
 /** A view of an attempt that waits or runs on this worker, for diagnosis. Thread-safe. */
 public final class RunningAttempt {

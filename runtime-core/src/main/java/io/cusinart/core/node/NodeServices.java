@@ -103,7 +103,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
     registry.provideBuiltIn(KernelServices.class, this);
     registry.provideBuiltIn(Configurators.class, rejoinState.live().configurators());
     registry.provideBuiltIn(NodeControl.class, control());
-    rejoinState.identity().ifPresent(each -> registry.provideBuiltIn(TlsIdentity.class, each));
+    identityOfServices().ifPresent(each -> registry.provideBuiltIn(TlsIdentity.class, each));
     registry.provideBuiltIn(AllowedAccounts.class, rejoinState.accounts());
     registry.provideBuiltIn(NodeMemory.class, memory);
     registry.provideBuiltIn(
@@ -229,7 +229,12 @@ public final class NodeServices implements KernelServices, ActorAccess {
 
   @Override
   public Optional<SSLEngine> newServerTls() {
-    return rejoinState.identity().map(TlsIdentity::serverEngine);
+    return identityOfServices().map(TlsIdentity::serverEngine);
+  }
+
+  /** The clients of services, such as browsers, do not have the owner's private certificate. */
+  private Optional<TlsIdentity> identityOfServices() {
+    return rejoinState.identity().filter(each -> !each.self().isOfOwner());
   }
 
   @Override

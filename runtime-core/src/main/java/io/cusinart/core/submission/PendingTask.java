@@ -14,6 +14,7 @@ import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.protocol.context.JobInput;
+import io.cusinart.core.protocol.context.MovedHeader;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.scheduling.Decision;
 import io.cusinart.core.submission.scheduling.HeldTasks;
@@ -31,7 +32,6 @@ import java.util.concurrent.Flow;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import io.cusinart.core.protocol.context.MovedHeader;
 
 /**
  * A task without an outcome yet. Thread-safe: guarded by its own lock, and no thread holds the

@@ -16,6 +16,7 @@ import io.cusinart.core.balancing.ScoredNode;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.protocol.context.MovedHeader;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.scheduling.TaskScheduler;
 import io.cusinart.core.submission.task.AttemptResult;
@@ -29,7 +30,6 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import io.cusinart.core.protocol.context.MovedHeader;
 
 /** Holding, dispatching and recalling tasks. */
 final class LateBindingTest extends SubmitterFixture {

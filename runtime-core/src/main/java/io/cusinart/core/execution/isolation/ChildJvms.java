@@ -2,6 +2,7 @@ package io.cusinart.core.execution.isolation;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
+import io.cusinart.api.TaskId;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import io.cusinart.api.TaskId;
 
 /** The service of a worker that runs isolated tasks in other processes. Thread-safe. */
 public interface ChildJvms {

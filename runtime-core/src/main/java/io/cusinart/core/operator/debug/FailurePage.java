@@ -1,8 +1,8 @@
 package io.cusinart.core.operator.debug;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import com.fasterxml.jackson.annotation.JsonIgnore;
 
 /**
  * The failures on a worker that a {@link Query} selects. Immutable.

@@ -286,7 +286,8 @@ public final class TaskRecorder {
         failed.sequencedValues().reversed().stream()
             .dropWhile(each -> query.before() > 0 && each.number() >= query.before())
             .takeWhile(each -> each.number() > after)
-            .filter(each -> query.job() == null || query.job().equals(each.failure().input().jobId()))
+            .filter(
+                each -> query.job() == null || query.job().equals(each.failure().input().jobId()))
             .limit(FailurePage.MAX_FAILURES)
             .toList();
     return new FailurePage(

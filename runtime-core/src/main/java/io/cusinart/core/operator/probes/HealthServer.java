@@ -8,6 +8,7 @@ import io.cusinart.core.settings.HttpSettings;
 import io.cusinart.core.transport.security.AccountGuard;
 import io.cusinart.core.transport.security.AllowedAccounts;
 import io.cusinart.core.transport.security.HttpRefusal;
+import io.cusinart.core.transport.security.SharedPorts;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -108,6 +109,7 @@ public final class HealthServer implements AutoCloseable {
   }
 
   private Channel bind(InetSocketAddress wanted, AllowedAccounts accounts) {
+    SharedPorts.requireUnshared(wanted.getHostString(), wanted.getPort());
     ChannelFuture done =
         new ServerBootstrap()
             .group(group)

@@ -37,7 +37,8 @@ public final class ContextHeaders {
 
   /** Returns the headers that nested tasks inherit. */
   public static Map<String, String> inherited(Map<String, String> headers) {
-    Map<String, String> others = MovedHeader.removeFrom(NamedJobHeader.removeFrom(JobInput.removeFrom(headers)));
+    Map<String, String> others =
+        MovedHeader.removeFrom(NamedJobHeader.removeFrom(JobInput.removeFrom(headers)));
     return IsolationHeaders.inherited(
         TimeFormatHeader.removeFrom(IndependenceHeader.removeFrom(ActorHeader.removeFrom(others))));
   }

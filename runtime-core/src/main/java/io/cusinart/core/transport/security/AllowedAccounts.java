@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * process, root, and those of {@code cusinart.node.allowed-accounts}. Thread-safe.
  *
  * <p>The kernel tells which account owns the other end of a loopback connection, so a client sends
- * no credentials. Only Linux does so; other systems admit every account. A client whose {@link
- * Account} is unknown is refused, unless the setting admits everybody.
+ * no credentials. A client whose {@link Account} is unknown is refused, unless the setting admits
+ * everybody. Where the kernel does not even identify a socket of this process, nobody is refused,
+ * and the {@link OwnerCertificate} protects the ports that can run code.
  */
 public final class AllowedAccounts {
 
@@ -38,14 +39,15 @@ public final class AllowedAccounts {
   private static final long ROOT = 0;
   private static final String EVERYBODY = "*";
 
-  private final boolean isChecked;
+  private final boolean admitsEverybody;
   private final List<UserPrincipal> others;
   private final long own = SocketTable.isAvailable() ? SocketTable.ownUserId() : ROOT;
+  private final Set<SocketAddress> openPorts = ConcurrentHashMap.newKeySet();
   private final AuditLog audit = new AuditLog();
   private final Set<Account.Unknown> logged = ConcurrentHashMap.newKeySet();
 
   private AllowedAccounts(boolean admitsEverybody, List<UserPrincipal> others) {
-    this.isChecked = !admitsEverybody && SocketTable.isAvailable();
+    this.admitsEverybody = admitsEverybody;
     this.others = others;
   }
 
@@ -107,17 +109,41 @@ public final class AllowedAccounts {
             .flatMap(each -> HostPort.parse(each).stream())
             .map(HostPort::port)
             .collect(Collectors.toSet());
-    return SocketTable.listenersAt(ports).anyMatch(row -> row.userId() != SocketTable.ownUserId());
+    try {
+      return SocketTable.listenersAt(ports)
+          .anyMatch(row -> row.userId() != SocketTable.ownUserId());
+    } catch (UncheckedIOException _) {
+      return false; // A sandbox hides the tables.
+    }
+  }
+
+  /**
+   * Tests if other accounts should be refused, but cannot be told from the owner, as on macOS,
+   * Windows and WSL 1, and under the overflow ID of a user namespace. Blocks the first time.
+   */
+  public boolean cannotBeChecked() {
+    return !admitsEverybody && !SocketTable.identifiesOwner();
+  }
+
+  private boolean isChecked() {
+    return !admitsEverybody && SocketTable.identifiesOwner();
   }
 
   /**
    * Tests if the clients of a port at this address are checked. A port that other machines can
-   * reach has been opened to everybody on purpose.
+   * reach has been opened to everybody on purpose. Logs a port that should be checked, and is not.
    */
   public boolean appliesTo(SocketAddress listening) {
-    return isChecked
-        && listening instanceof InetSocketAddress address
-        && address.getAddress().isLoopbackAddress();
+    if (!(listening instanceof InetSocketAddress address
+        && address.getAddress().isLoopbackAddress())) {
+      return false;
+    }
+    if (cannotBeChecked() && openPorts.add(listening)) {
+      LOG.warn(
+          "Every account of this machine can use the port [{}], because accounts cannot be checked here",
+          address.getPort());
+    }
+    return isChecked();
   }
 
   /**
@@ -126,7 +152,7 @@ public final class AllowedAccounts {
    * @return the reason why it is refused; empty if it may be served
    */
   public Optional<String> refusalOf(Socket accepted) {
-    if (!isChecked) {
+    if (!isChecked()) {
       return Optional.empty();
     }
     SocketAddress listening = accepted.getLocalSocketAddress();

@@ -35,7 +35,8 @@ public final class NodeIdentity {
   private NodeIdentity() {}
 
   /**
-   * Returns the identity that the settings name; empty if TLS is off.
+   * Returns the identity that the settings name. If TLS is off, that is the {@link
+   * OwnerCertificate} or none.
    *
    * @throws RuntimeFailure.Invalid if the files are invalid or another node's, the certificate
    *     lacks the role of a node or the node's host, or TLS is off and the node's host or bind
@@ -67,8 +68,8 @@ public final class NodeIdentity {
   }
 
   /**
-   * Returns the identity of a client that is not a member; empty if TLS is off. Workers never
-   * connect to such a client, so its certificate needs no host.
+   * Acts like {@link #of} for a client that is not a member. Workers never connect to such a
+   * client, so its certificate needs no host.
    *
    * @throws RuntimeFailure.Invalid if the files are invalid or another node's, no worker would
    *     accept the certificate's roles, or TLS is off and the client's host or bind address is not
@@ -91,7 +92,11 @@ public final class NodeIdentity {
   private static Optional<TlsIdentity> withoutTls(NodeSettings settings) {
     requireLoopback("cusinart.node.host", settings.host());
     requireLoopback("cusinart.node.bind", settings.bindHost());
-    return Optional.empty();
+    AllowedAccounts accounts = AllowedAccounts.of(settings);
+    return settings.worker()
+        ? OwnerCertificate.inPlaceOf(accounts)
+        : OwnerCertificate.forClientOf(
+            settings.seeds().stream().map(HostPort::of).toList(), accounts);
   }
 
   private static TlsIdentity load(NodeSettings settings) {
@@ -150,29 +155,36 @@ public final class NodeIdentity {
    * server presents its certificate first. Blocks for a few seconds at most.
    */
   public static Optional<Instant> expiryOfPeer(TlsIdentity own, HostPort node) {
-    try (var socket = new HandshakeSocket()) {
-      socket.setSoTimeout(HANDSHAKE_TIMEOUT_MILLIS);
-      socket.connect(new InetSocketAddress(node.host(), node.port()), HANDSHAKE_TIMEOUT_MILLIS);
-      SSLSocketFactory factory = own.context().getSocketFactory();
-      try (var tls = (SSLSocket) factory.createSocket(socket, node.host(), node.port(), true)) {
-        var shown = (X509Certificate) tls.getSession().getPeerCertificates()[0];
-        return Optional.of(shown.getNotAfter().toInstant());
-      }
+    try {
+      return Optional.of(certificateOfPeer(own, node).getNotAfter().toInstant());
     } catch (IOException failed) {
       LOG.debug("No valid certificate at [{}]: {}", node, failed.toString());
       return Optional.empty();
     }
   }
 
+  /** Returns the certificate that a node presents, if our authority has issued it. */
+  static X509Certificate certificateOfPeer(TlsIdentity own, HostPort node) throws IOException {
+    try (var socket = new HandshakeSocket()) {
+      socket.setSoTimeout(HANDSHAKE_TIMEOUT_MILLIS);
+      socket.connect(new InetSocketAddress(node.host(), node.port()), HANDSHAKE_TIMEOUT_MILLIS);
+      SSLSocketFactory factory = own.context().getSocketFactory();
+      try (var tls = (SSLSocket) factory.createSocket(socket, node.host(), node.port(), true)) {
+        tls.startHandshake();
+        return (X509Certificate) tls.getSession().getPeerCertificates()[0];
+      }
+    }
+  }
+
   /**
-   * Returns the identity for a tool that sends requests to this node; empty if TLS is off. The
-   * certificate may have any name.
+   * Returns the identity for a tool that sends requests to this node; empty if the node has no
+   * certificate. The certificate may have any name.
    */
   public static Optional<TlsIdentity> ofTool(NodeSettings settings, HostPort node) {
     TlsSettings tls = settings.kernel().tls();
     if (!tls.enabled()) {
       requireLoopback("the host of " + node, node.host());
-      return Optional.empty();
+      return OwnerCertificate.forToolOf(node);
     }
     return Optional.of(TlsIdentity.load(Path.of(tls.directory()), InstantSource.system()));
   }

@@ -28,6 +28,11 @@ import javax.security.auth.x500.X500Principal;
  */
 public record PeerIdentity(NodeId name, Set<Role> roles, Set<String> hosts) {
 
+  private static final String OWNER = "local-owner";
+
+  /** The subject of the {@link OwnerCertificate}. */
+  static final String OWNER_SUBJECT = "CN=" + OWNER + ",OU=node,OU=deploy,OU=replicas";
+
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
 
@@ -147,6 +152,11 @@ public record PeerIdentity(NodeId name, Set<Role> roles, Set<String> hosts) {
     return may(Role.REPLICAS);
   }
 
+  /** Returns whether this is an {@link OwnerCertificate}, which names no particular node. */
+  public boolean isOfOwner() {
+    return isOfReplicas() && name.value().equals(OWNER);
+  }
+
   /**
    * Returns whether a node with this certificate may have this name: one that a {@linkplain
    * #mayBeWorkerNamed worker} may have, that of a {@linkplain #clientName further client} or, with
@@ -163,7 +173,9 @@ public record PeerIdentity(NodeId name, Set<Role> roles, Set<String> hosts) {
    * with the role replicas, that name followed by a hyphen and any suffix.
    */
   public boolean mayBeWorkerNamed(NodeId node) {
-    return node.equals(name) || (isOfReplicas() && node.value().startsWith(name + "-"));
+    return node.equals(name)
+        || (isOfReplicas() && node.value().startsWith(name + "-"))
+        || isOfOwner();
   }
 
   private boolean hasSuffix(NodeId node, String kind) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -74,6 +75,36 @@ final class SocketTable {
 
   static boolean isAvailable() {
     return !TABLES.isEmpty();
+  }
+
+  /** Tests if the tables show a socket of this process under its account. Blocks the first time. */
+  static boolean identifiesOwner() {
+    return OwnSocket.IS_IDENTIFIED;
+  }
+
+  /** Holds the result of the one lookup of this process. */
+  private static final class OwnSocket {
+    static final boolean IS_IDENTIFIED = isAvailable() && lookUp();
+
+    private static boolean lookUp() {
+      try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        var own = new Account.Known(ownUserId());
+        int port = socket.getLocalPort();
+        for (int i = 0; i < MAX_READS * TABLES.size(); i++) {
+          Path table = TABLES.get(i % TABLES.size());
+          if (!lines(table, line -> isListener(line, port, own), 1).isEmpty()) {
+            return true;
+          }
+        }
+        return false;
+      } catch (IOException | UncheckedIOException _) {
+        return false;
+      }
+    }
+
+    private static boolean isListener(String line, int port, Account owner) {
+      return localPort(line) == port && Row.parse(line).account().equals(owner);
+    }
   }
 
   /** Returns the user ID that the sockets of this process have. */

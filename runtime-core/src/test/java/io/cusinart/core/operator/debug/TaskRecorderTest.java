@@ -48,7 +48,8 @@ final class TaskRecorderTest {
             null,
             0,
             null);
-    recorder.recordFailure(new TaskSnapshot(id, request, "Work", getClass(), input, null, null), FLAW);
+    recorder.recordFailure(
+        new TaskSnapshot(id, request, "Work", getClass(), input, null, null), FLAW);
     return id;
   }
 

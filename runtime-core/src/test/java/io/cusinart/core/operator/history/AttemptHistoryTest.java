@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.TaskId;
 import io.cusinart.core.operator.history.TimelineCommand.Cursor;
-import io.cusinart.core.protocol.AttemptKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -71,7 +70,14 @@ final class AttemptHistoryTest {
     assertThat(first.completeMicros()).isEqualTo(Long.MAX_VALUE);
     assertThat(first.ended())
         .containsExactly(
-            new TimelinePage.Span(new TimelinePage.Identity("t-1-1", 1, false), 1, CODE, 9, 3, TimelinePage.State.COMPLETED, null));
+            new TimelinePage.Span(
+                new TimelinePage.Identity("t-1-1", 1, false),
+                1,
+                CODE,
+                9,
+                3,
+                TimelinePage.State.COMPLETED,
+                null));
     assertThat(second.ended())
         .extracting(TimelinePage.Span::task)
         .containsExactly("t-1-2", "t-1-3");
