@@ -2,7 +2,7 @@ package io.cusinart.http;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.KernelServices;
-import io.cusinart.core.transport.security.SharedPorts;
+import io.cusinart.core.support.SharedPorts;
 import io.cusinart.core.transport.security.TlsIdentity;
 import io.cusinart.http.internal.ClientPort;
 import io.cusinart.http.internal.HttpClients;

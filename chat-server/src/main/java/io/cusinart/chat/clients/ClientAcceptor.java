@@ -1,7 +1,7 @@
 package io.cusinart.chat.clients;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.transport.security.SharedPorts;
+import io.cusinart.core.support.SharedPorts;
 import io.cusinart.http.internal.ClientConnection;
 import io.cusinart.http.internal.ClientPort;
 import io.cusinart.http.internal.ExchangeState;

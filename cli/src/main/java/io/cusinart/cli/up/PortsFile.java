@@ -3,7 +3,7 @@ package io.cusinart.cli.up;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.core.storage.datadir.AtomicFile;
-import io.cusinart.core.transport.security.SharedPorts;
+import io.cusinart.core.support.SharedPorts;
 import io.cusinart.process.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -85,11 +85,13 @@ final class JobLookup {
     Stream<FailedTask> kept =
         state.failures().ofJob(id).stream().map(each -> FailureLog.toRow(each, mayDebug));
     Stream<FailedTask> listed = lists.values().stream().flatMap(each -> each.rows().stream());
+    List<NodeRow> complete =
+        lists.entrySet().stream()
+            .filter(each -> each.getValue().complete())
+            .map(Map.Entry::getKey)
+            .toList();
     return new Failures(
-        id,
-        state.workersExcept(
-            lists.keySet().stream().filter(each -> lists.get(each).complete()).toList()),
-        FailureLog.merge(Stream.concat(listed, kept)).toList());
+        id, state.workersExcept(complete), FailureLog.merge(Stream.concat(listed, kept)).toList());
   }
 
   private WorkerList listFailures(NodeRow worker, String id, int limit, boolean mayDebug)

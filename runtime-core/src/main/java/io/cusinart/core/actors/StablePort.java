@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cusinart.api.NodeId;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Storage;
-import io.cusinart.core.transport.security.SharedPorts;
+import io.cusinart.core.support.SharedPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

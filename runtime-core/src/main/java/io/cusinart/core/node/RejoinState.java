@@ -27,6 +27,7 @@ import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.storage.datadir.DataDirectory;
 import io.cusinart.core.submission.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.support.NodeVersion;
+import io.cusinart.core.support.SharedPorts;
 import io.cusinart.core.transport.StreamManager;
 import io.cusinart.core.transport.security.AllowedAccounts;
 import io.cusinart.core.transport.security.TlsIdentity;
@@ -186,6 +187,7 @@ final class RejoinState {
 
   private StreamManager startStreams(int port) {
     try {
+      SharedPorts.requireUnshared(settings.bindHost(), port);
       StreamManager started =
           StreamManager.startForNode(settings, port, dependencies.identity(), accounts);
       if (!settings.bind().isEmpty()) {

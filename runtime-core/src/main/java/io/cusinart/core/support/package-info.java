@@ -1,4 +1,4 @@
-/** Small facilities that several subjects use: the version of a node, and its metrics. */
+/** Small facilities that several subjects use: versions, metrics, and the check of a port. */
 @NullMarked
 package io.cusinart.core.support;
 

@@ -3,7 +3,6 @@ package io.cusinart.core.transport;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.transport.security.AccountGuard;
 import io.cusinart.core.transport.security.AllowedAccounts;
-import io.cusinart.core.transport.security.SharedPorts;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -48,7 +47,6 @@ final class ServerBinding {
     this.accounts = accounts;
     this.group = group;
     this.pipelines = pipelines;
-    SharedPorts.requireUnshared(host, port);
     this.bound = bind(new InetSocketAddress(host, port));
     this.address = (InetSocketAddress) bound.localAddress();
   }

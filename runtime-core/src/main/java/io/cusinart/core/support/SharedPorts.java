@@ -1,4 +1,4 @@
-package io.cusinart.core.transport.security;
+package io.cusinart.core.support;
 
 import io.cusinart.api.RuntimeFailure;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.cusinart.core.transport.security;
+package io.cusinart.core.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
