@@ -121,7 +121,7 @@ final class PortsFile {
   }
 
   static boolean isFree(int port) {
-    if (SharedPorts.isShared(new InetSocketAddress("127.0.0.1", port))) {
+    if (SharedPorts.isShared(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port))) {
       return false;
     }
     try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
