@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The order in which objects are closed and replaced. The cases are in {@code Lives.java}. */
 @EnabledOnOs(OS.LINUX)
-@Tag("slow")
+@Tag("long")
 final class ActorLifecycleIT {
 
   @TempDir static Path directory;

@@ -68,6 +68,7 @@ final class DebuggingIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"after-shuffle", "cached", "graph"})
+  @Tag("long")
   void aTaskIsReplayedWithTheSharedResultsThatItDependsOn(String name) {
     assertThat(programs.run(1, "replay", fail(name)))
         .containsSubsequence(
@@ -77,6 +78,7 @@ final class DebuggingIT {
   }
 
   @Test
+  @Tag("long")
   void aStageBeforeAShuffleFailsAgainUntilItsSourceIsFixed() throws IOException {
     String task = fail("before-shuffle");
     assertThat(programs.run(1, "replay", task)).contains(REPRODUCED);
@@ -91,6 +93,7 @@ final class DebuggingIT {
   }
 
   @Test
+  @Tag("long")
   void aMissingPropertyIsNamedAndCanBePassed() {
     String task = fail("property");
 
@@ -102,6 +105,7 @@ final class DebuggingIT {
   }
 
   @Test
+  @Tag("long")
   void emptyStateIsNamed() {
     assertThat(programs.run(0, "replay", fail("state")))
         .containsSubsequence(
@@ -131,6 +135,7 @@ final class DebuggingIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"timeout", "isolated"})
+  @Tag("long")
   void aTimeoutNamesItsLineAndIsReplayedAfterTheProgram(String name) {
     List<String> lines = programs.run(1, "submit", program(), name, "" + directory.resolve(name));
     assertThat(lines).anyMatch(line -> line.contains("; it was at Orders.awaitReply(Orders.java:"));

@@ -269,7 +269,6 @@ final class FilesIT {
 
   @Test
   @Tag("long")
-  @Tag("required")
   void aSyncSurvivesTheKillOfAnyNode() throws Exception {
     writeInput();
     var servers = new ArrayList<>(IntStream.range(0, 3).mapToObj(this::startWithKeys).toList());

@@ -142,7 +142,7 @@ final class HotspotsIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void nativeCodeCountsInAnActorAndInChildrenThatStartCrashAndEnd() throws IOException {
     Path temporary = Files.createDirectory(directory.resolve("tmp"));
     String at =

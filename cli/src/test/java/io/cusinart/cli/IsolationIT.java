@@ -81,6 +81,7 @@ final class IsolationIT {
   }
 
   @Test
+  @Tag("long")
   void badInputsFailAloneAndOtherTasksReturnWhatTheyReturnOnTheWorker() throws IOException {
     // The path of a socket cannot be this long.
     Path temporary = Files.createDirectory(directory.resolve("t".repeat(110)));
@@ -185,6 +186,7 @@ final class IsolationIT {
 
   @Test
   @EnabledOnOs(OS.LINUX)
+  @Tag("long")
   void theWorkersOfAHostTakeTurnsIfItHasRoomForOneChild() throws IOException {
     try (var _ = new UpProcess(directory, 2, "");
         var programs = new SubmittedPrograms(directory)) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of the tour of the key-value store, on free ports, and expects its output. */
 @Timeout(400)
-@Tag("slow")
+@Tag("long")
 final class KvsTourIT {
   private static final Pattern STEP = Pattern.compile("(?m)^\\$ (.*)\\n((?:[^$`].*\\n)*)");
 

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code cusinart log} with servers in processes of their own. */
 @Tag("slow")
-@Tag("required")
 final class LogIT {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -97,6 +97,7 @@ final class PassedValuesIT {
   }
 
   @Test
+  @Tag("long")
   void everyKindOfTaskSeesTheValuesOfItsOwnProgram() throws IOException {
     Path resume = directory.resolve("resume");
     try (var _ =

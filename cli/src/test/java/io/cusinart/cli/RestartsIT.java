@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that are spread over the workers and started again, with real processes. */
 @EnabledOnOs(OS.LINUX)
-@Tag("slow")
+@Tag("long")
 final class RestartsIT {
 
   private static final Duration TIMEOUT = UpProcess.TIMEOUT;
@@ -111,7 +111,6 @@ final class RestartsIT {
   }
 
   @Test
-  @Tag("long")
   void aProgramOutlivesAPauseADrainAndAStopOfItsWorkers() throws IOException {
     Files.writeString(directory.resolve("App.java"), APP);
     startNodes("a");
@@ -150,7 +149,6 @@ final class RestartsIT {
   }
 
   @Test
-  @Tag("long")
   void programsThatAreSubmittedAtOnceRunOnDifferentWorkers() throws IOException {
     Files.writeString(directory.resolve("App.java"), APP);
     startNodes("a");

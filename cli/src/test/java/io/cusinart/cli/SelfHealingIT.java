@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Self-healing and scaling of real node processes under {@code up}. */
-@Tag("slow")
+@Tag("long")
 final class SelfHealingIT {
 
   private static final String ACT =
@@ -124,7 +124,6 @@ final class SelfHealingIT {
   }
 
   @Test
-  @Tag("long")
   void majoritiesKeepTheirWritesWhileAnOperatorChangesTheNumberOfNodes(@TempDir Path directory)
       throws IOException {
     try (var up = new UpProcess(directory, 1, "healing.interval = '500 ms'")) {
@@ -144,7 +143,6 @@ final class SelfHealingIT {
   }
 
   @Test
-  @Tag("long")
   void aSickNodeIsRestartedOnlyInModeAct(@TempDir Path directory) throws IOException {
     try (var up = new UpProcess(directory, 3, ACT.replace("act", "advise"));
         Cusinart client = up.startClient()) {
@@ -167,7 +165,6 @@ final class SelfHealingIT {
   }
 
   @Test
-  @Tag("long")
   void noDrillLosesATask(@TempDir Path directory) throws IOException {
     try (var up = new UpProcess(directory, 3, "healing.mode = 'act'", "--relays")) {
       for (String fault : List.of("kill", "pause", "partition --node node-1")) {

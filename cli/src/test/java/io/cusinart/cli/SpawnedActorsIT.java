@@ -122,6 +122,7 @@ final class SpawnedActorsIT {
   }
 
   @Test
+  @Tag("long")
   void restartNamesTheActorAndEndsItAfterTheLastTask() throws IOException {
     JavaProcess program = start("restart");
     up.awaitOutput(
@@ -139,6 +140,7 @@ final class SpawnedActorsIT {
   }
 
   @Test
+  @Tag("long")
   void isolatedTaskWaitsForItsTellsAndFailsWithThem() {
     assertThat(outputOf(start("tells", "--isolate")))
         .contains("count: 40000")
@@ -146,6 +148,7 @@ final class SpawnedActorsIT {
   }
 
   @Test
+  @Tag("long")
   void actorOfAnIsolatedProgramEndsWhenTheProgramIsStopped() {
     JavaProcess program = start("stay", "--isolate");
     assertThat(program.lines()).contains("ready [1]");

@@ -94,7 +94,6 @@ final class DashboardIT {
   }
 
   @Test
-  @Tag("required")
   void thePageShowsASlowNodeAKillTheRedispatchAFailureAndItsOwnDisconnection(
       @TempDir Path directory) throws IOException {
     try (var browser = new Browser();

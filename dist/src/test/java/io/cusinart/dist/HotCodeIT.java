@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * These JVMs must keep their default options, whereas most other tests turn off the optimizing
  * compiler.
  */
+@Tag("long")
 final class HotCodeIT {
 
   private static final String UP_AT = " is up at ([0-9.:]+)";
@@ -41,7 +42,6 @@ final class HotCodeIT {
   }
 
   @Test
-  @Tag("slow")
   void optimizedTasksReturnWhatPlainJavaReturns() throws IOException {
     submit("a task under up", "--at " + startUp(), "task");
     submit("a task under node", "--at " + startNode(), "task");
@@ -50,7 +50,6 @@ final class HotCodeIT {
   }
 
   @Test
-  @Tag("long")
   void optimizedTasksAndProgramsWithAotCachesReturnWhatPlainJavaReturns() throws IOException {
     installation.cusinart(Map.of("CUSINART_TRAINING", "foreground"), "--version").awaitExit(0);
     String up = startUp();

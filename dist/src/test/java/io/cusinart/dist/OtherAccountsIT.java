@@ -180,6 +180,7 @@ final class OtherAccountsIT {
   }
 
   @Test
+  @Tag("long")
   void relaysDoNotLendTheOwnersAccountToOthers() throws IOException {
     installation.cusinart("up --nodes 1 --relays --no-dashboard").awaitOutput("is up;");
     String status = "cusinart status --at " + firstNode().path("endpoints").path("node").asText();
@@ -238,6 +239,7 @@ final class OtherAccountsIT {
   }
 
   @Test
+  @Tag("long")
   void clusterInsideAProgramRefusesOtherAccounts() throws IOException {
     String address =
         installation.shell(OWNER, "exec " + java("")).awaitOutput("local at (\\S+);").group(1);

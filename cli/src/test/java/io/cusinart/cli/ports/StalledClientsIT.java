@@ -62,7 +62,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @EnabledOnOs(OS.LINUX)
-@Tag("slow")
+@Tag("long")
 final class StalledClientsIT {
 
   private static final int MIB = 1 << 20;
@@ -243,7 +243,6 @@ final class StalledClientsIT {
   }
 
   @Test
-  @Tag("long")
   void largeRepliesGetThroughBesideStalledReaders() throws IOException {
     for (Misbehaviour each : Misbehaviour.readers()) {
       disconnect();

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 @Timeout(600)
 @EnabledOnOs(OS.LINUX)
-@Tag("required")
 final class KvsPartitionsIT {
   @Nested
   final class ThreeReplicas {

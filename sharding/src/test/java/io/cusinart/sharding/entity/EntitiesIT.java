@@ -38,7 +38,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests entities on three processes, from a client and from the workers. */
 @Tag("long")
-@Tag("required")
 final class EntitiesIT {
 
   /** A hash tag for each shard. */
