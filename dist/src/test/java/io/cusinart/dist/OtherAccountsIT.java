@@ -215,7 +215,7 @@ final class OtherAccountsIT {
   @Test
   @Tag("long")
   void nodeWithoutTheTablesOfSocketsServesOnlyItsOwner() throws IOException {
-    String hide = "for t in /proc/$$/net/tcp*; do mount --bind /dev/null $t; done; ";
+    String hide = "mount -t tmpfs none /proc/$$/net; touch /proc/$$/net/tcp; ";
     String node =
         "exec setpriv --reuid=%1$s --regid=%1$s --clear-groups cusinart node --name a --port 0"
             .formatted(OWNER);
