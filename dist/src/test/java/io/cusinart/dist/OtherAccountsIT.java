@@ -215,6 +215,8 @@ final class OtherAccountsIT {
   @Test
   @Tag("long")
   void nodeWithoutTheTablesOfSocketsServesOnlyItsOwner() throws IOException {
+    // In a home of another account, the certificate would go to the machine's temporary directory.
+    run(OWNER, 0, "mkdir -p .local/state");
     String hide = "mount -t tmpfs none /proc/$$/net; touch /proc/$$/net/tcp; ";
     String node =
         "exec setpriv --reuid=%1$s --regid=%1$s --clear-groups cusinart node --name a --port 0"
