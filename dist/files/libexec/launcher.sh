@@ -381,12 +381,13 @@ exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
       cache=node.aot
       runs_node=yes
       # A node needs the optimizing compiler, but late: it takes a third of a start's processor time.
-      # The code that each task runs through keeps about the JVM's own thresholds.
+      # The code that each task or write runs through keeps about the JVM's own thresholds.
       tuning=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining
         -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=8000
         -XX:Tier4CompileThreshold=80000 -XX:Tier4BackEdgeThreshold=400000 -XX:CompileCommand=quiet
         '-XX:CompileCommand=CompileThresholdScaling,io.cusinart.core.*::*,0.15'
         '-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.15'
+        '-XX:CompileCommand=CompileThresholdScaling,io.cusinart.state.*::*,0.15'
         ${node_flags[@]+"${node_flags[@]}"})
       # The patterns of the start stay interpreted, and so out of the type profiles of tasks.
       tuning+=('-XX:CompileCommand=CompileThresholdScaling,java.util.regex.*::*,10.0')

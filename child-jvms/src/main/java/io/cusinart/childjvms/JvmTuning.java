@@ -26,10 +26,11 @@ public final class JvmTuning {
           "-XX:Tier4MinInvocationThreshold=8000",
           "-XX:Tier4CompileThreshold=80000",
           "-XX:Tier4BackEdgeThreshold=400000",
-          // The code that each task runs through keeps about the JVM's own thresholds.
+          // The code that each task or write runs through keeps about the JVM's own thresholds.
           "-XX:CompileCommand=quiet",
           "-XX:CompileCommand=CompileThresholdScaling,io.cusinart.core.*::*,0.15",
           "-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.15",
+          "-XX:CompileCommand=CompileThresholdScaling,io.cusinart.state.*::*,0.15",
           // The patterns of the start stay interpreted, and so out of the type profiles of tasks.
           "-XX:CompileCommand=CompileThresholdScaling,java.util.regex.*::*,10.0",
           // The serial collector's loops have no safepoints, and so no lines for a profile.
